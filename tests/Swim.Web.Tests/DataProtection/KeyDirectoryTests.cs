@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.Logging.Testing;
 using Swim.Web.DataProtection;
+using Swim.Web.Tests.Simulated;
 
 namespace Swim.Web.Tests.DataProtection;
 
@@ -92,6 +94,28 @@ public sealed class KeyDirectoryTests : IDisposable
 
         Assert.Equal("ann", await three.UserOfAsync(login));
         Assert.Equal(3, FilesIn("all").Length);
+    }
+
+    [Fact]
+    public void A_key_that_another_instance_deletes_while_the_directory_is_read_is_no_failure()
+    {
+        var keys = VirtualKeyRing.Keys(40);
+        KeyRingEntry[] deletions = [.. keys.Select(key => KeyRingEntry.DeletionOf(key.KeyId!.Value))];
+        var other = new KeyDirectory(new(_folder[""]), new FakeLogger());
+        other.Write(keys, []);
+
+        // The warning about a skipped file comes during the reading. There are many, so that some key is listed after the first.
+        foreach (var key in keys)
+        {
+            File.WriteAllText(_folder[$"{key.Name}-skipped.xml"], "<key />");
+        }
+
+        var reader = new KeyDirectory(
+            new(_folder[""]),
+            new FakeLogger(_ => other.Write(deletions, [.. keys]))
+        );
+
+        Assert.Equal(keys.Length, reader.Read().Count(entry => entry.Kind == EntryKind.Deletion));
     }
 
     [Fact]

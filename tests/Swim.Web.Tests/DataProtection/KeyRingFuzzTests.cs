@@ -58,11 +58,7 @@ public sealed class KeyRingFuzzTests
                 var sent = KeyRingMessage.Read(replica.MessageFor([]).ToBytes())!.Entries;
                 Assert.All(sent, xml => Assert.True(replica.Covers(KeyRingEntry.Parse(xml)!), xml));
 
-                var directory = new KeyDirectory(
-                    new(folder[""]),
-                    NullLoggerFactory.Instance,
-                    NullLogger.Instance
-                );
+                var directory = new KeyDirectory(new(folder[""]), NullLogger.Instance);
                 directory.Write(replica.Entries, []);
                 Assert.Equal(Texts(replica.Entries), Texts(directory.Read()));
                 var bytes = folder.Files.Sum(name => new FileInfo(folder[name]).Length);

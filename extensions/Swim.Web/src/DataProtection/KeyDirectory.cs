@@ -1,7 +1,6 @@
 using System.Text;
 using System.Xml;
 using System.Xml.Linq;
-using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Web.DataProtection;
@@ -10,14 +9,13 @@ namespace Swim.Web.DataProtection;
 /// The copy of a key ring on disk. Keys and revocations are the files of <c>PersistKeysToFileSystem</c>. A deletion is an empty file with
 /// another extension, which that repository ignores. Several instances may use one directory.
 /// </summary>
-internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory loggers, ILogger logger)
+internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
 {
     private const string DeletionExtension = ".deleted";
 
     // UTF-8 has at most three bytes for a character.
     private const int MaxEntryBytes = 3 * KeyRingEntry.MaxLength;
 
-    private readonly FileSystemXmlRepository _files = new(directory, loggers);
     private bool _hasSkippedKey;
 
     public string FullName => directory.FullName;
@@ -31,9 +29,9 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory logge
         var entries = new List<KeyRingEntry>();
         directory.Create();
 
-        foreach (var file in directory.EnumerateFiles("*.xml"))
+        foreach (var (_, entry) in ReadFiles())
         {
-            if (ReadFile(file) is { } entry)
+            if (entry is not null)
             {
                 entries.Add(entry);
             }
@@ -76,21 +74,19 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory logge
             .Select(one => one.KeyId)
             .ToHashSet();
 
-        if (stored.Exists(IsObsolete) && !_files.DeleteElements(ChooseObsolete))
+        if (stored.Exists(IsObsolete))
         {
-            throw new IOException("The file of a deleted key cannot be removed.");
+            var obsolete = ReadFiles().Where(one => IsObsolete(one.Entry));
+
+            // Keys go first, for the same reason.
+            foreach (var (file, _) in obsolete.OrderBy(one => one.Entry!.Kind != EntryKind.Key))
+            {
+                file.Delete();
+            }
         }
 
         bool IsObsolete(KeyRingEntry? entry) =>
             entry is { Kind: EntryKind.Key or EntryKind.Revocation } && deleted.Contains(entry.KeyId);
-
-        void ChooseObsolete(IReadOnlyCollection<IDeletableElement> files)
-        {
-            foreach (var file in files.Where(one => IsObsolete(KeyRingEntry.From(one.Element))))
-            {
-                file.DeletionOrder = file.Element.Name == "key" ? 0 : 1;
-            }
-        }
     }
 
     /// <summary>Returns null for a file that can be skipped.</summary>
@@ -124,6 +120,26 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILoggerFactory logge
         {
             // The message of the parser can quote the file, and so a part of a key.
             throw new InvalidDataException($"{file.Name} is not XML. Restore or remove it.");
+        }
+    }
+
+    private IEnumerable<(FileInfo File, KeyRingEntry? Entry)> ReadFiles()
+    {
+        foreach (var file in directory.EnumerateFiles("*.xml"))
+        {
+            KeyRingEntry? entry;
+
+            try
+            {
+                entry = ReadFile(file);
+            }
+            catch (FileNotFoundException) when (!File.Exists(file.FullName))
+            {
+                // Another instance with the same directory has deleted the key. It has written the deletion before that.
+                continue;
+            }
+
+            yield return (file, entry);
         }
     }
 

@@ -76,11 +76,7 @@ internal sealed class KeyRingExchange(
         }
         else if (KeyRingMessage.Read(message.Payload.Span) is { } call)
         {
-            Receive(
-                call,
-                message.Sender,
-                () => message.Reply(store.Replica.MessageFor(call.Names).ToBytes())
-            );
+            Receive(call, message.Sender, _ => message.Reply(store.Replica.MessageFor(call.Names).ToBytes()));
         }
         else
         {
@@ -135,7 +131,7 @@ internal sealed class KeyRingExchange(
         }
         else if (KeyRingMessage.Read(payload.Span) is { } reply)
         {
-            Receive(reply, peer.Identity, () => Continue(step, reply.Names));
+            Receive(reply, peer.Identity, added => Continue(step, reply.Names, added));
         }
         else
         {
@@ -143,7 +139,7 @@ internal sealed class KeyRingExchange(
         }
     }
 
-    private void Continue(Step step, string[] theirNames)
+    private void Continue(Step step, string[] theirNames, List<KeyRingEntry> added)
     {
         var peer = step.Peer;
 
@@ -155,7 +151,10 @@ internal sealed class KeyRingExchange(
         var isStuck =
             step.Call.Names.SequenceEqual(call.Names) && step.TheirNames?.SequenceEqual(theirNames) == true;
 
-        if (call.Entries.Length == 0 && !theirNames.Except(call.Names).Any())
+        // The other instance saves only what a call names, so an entry that both have got since then needs a further call.
+        var hasNamedAll = !call.Names.Except(step.Call.Names).Except(added.Select(one => one.Name)).Any();
+
+        if (hasNamedAll && call.Entries.Length == 0 && !theirNames.Except(call.Names).Any())
         {
             peer.ConfirmedVersion = peer.Version;
             peer.FailingSince = null;
@@ -177,11 +176,11 @@ internal sealed class KeyRingExchange(
     /// Adds the entries of a message, and continues when all that the sender names are saved, so that a confirmed entry survives a crash.
     /// It is not enough to wait for the new ones, because another exchange may have brought an entry a moment earlier.
     /// </summary>
-    private void Receive(KeyRingMessage message, NodeIdentity sender, Action then)
+    private void Receive(KeyRingMessage message, NodeIdentity sender, Action<List<KeyRingEntry>> then)
     {
         var added = store.Replica.Add(message.Entries.Select(KeyRingEntry.Parse).OfType<KeyRingEntry>());
         added.ForEach(entry => KeyRingLog.Received(logger, entry.Name, sender));
-        store.WhenSaved(effects, message.Names, then);
+        store.WhenSaved(effects, message.Names, () => then(added));
     }
 
     private void End(Peer peer, string? obstacle)

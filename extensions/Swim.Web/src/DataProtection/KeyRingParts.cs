@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -28,10 +29,14 @@ internal sealed class KeyRingParts
 
         // A test host neither reads the keys of production nor adds its own to them.
         directory = _member.IsTestHost ? null : directory;
-        Store = new KeyRingStore(
-            directory is null ? null : new KeyDirectory(directory, loggers, _logger),
-            Problems
-        );
+
+        if (directory is not null)
+        {
+            // This constructor warns if the directory ends with its container.
+            _ = new FileSystemXmlRepository(directory, loggers);
+        }
+
+        Store = new KeyRingStore(directory is null ? null : new KeyDirectory(directory, _logger), Problems);
         Extension = KeyRingExtension.Attach(_member, Names.Own, Store, Problems, MakeKey, _logger);
         Waits = new KeyRingWaits(Store.Replica, Extension, _member);
         Repository = new SwimXmlRepository(Store, Waits);

@@ -72,19 +72,26 @@ internal sealed class KeyRingStore
     /// </summary>
     public void WhenSaved(IExtensionEffects effects, string[] names, Action then)
     {
-        if (
-            _directory is not null
-            && NamesOf(Replica.Entries).Except(NamesOf(_synced)).Intersect(names).Any()
-        )
+        if (HasUnsaved(names))
         {
-            effects.UseFiles(SyncDirectory, () => WhenSaved(effects, names, then));
+            effects.UseFiles(Save, () => WhenSaved(effects, names, then));
         }
         else
         {
             then();
         }
 
-        static IEnumerable<string> NamesOf(KeyRingEntry[] entries) => entries.Select(entry => entry.Name);
+        // Several exchanges usually wait for the same entry, and the first sync serves them all.
+        void Save()
+        {
+            lock (_lock)
+            {
+                if (HasUnsaved(names))
+                {
+                    SyncDirectory();
+                }
+            }
+        }
     }
 
     /// <summary>Syncs the directory without the lock, and then calls back under it. Without a directory it calls back at once.</summary>
@@ -98,6 +105,11 @@ internal sealed class KeyRingStore
 
         effects.UseFiles(SyncDirectory, ended);
     }
+
+    private static IEnumerable<string> NamesOf(KeyRingEntry[] entries) => entries.Select(entry => entry.Name);
+
+    private bool HasUnsaved(string[] names) =>
+        _directory is not null && NamesOf(Replica.Entries).Except(NamesOf(_synced)).Intersect(names).Any();
 
     /// <summary>
     /// Takes in what other programs have put into the directory, and writes what it lacks. A failure is only reported, because the ring

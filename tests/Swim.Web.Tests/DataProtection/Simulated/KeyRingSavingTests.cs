@@ -48,20 +48,60 @@ public sealed class KeyRingSavingTests : IDisposable
         _saver.Replica.Add([keys[0]]);
         var isAnswered = CallSaverWithNamesOf(keys);
 
-        // The second key arrives after the first was saved, but before the extension has learnt of that.
-        _saver.Process.Scheduler.StallsWorkers = true;
-        DelayFiles(false);
-        _cluster.Run(2.5);
-        DelayFiles(true);
-        _saver.Replica.Add([keys[1]]);
-        _saver.Process.Scheduler.StallsWorkers = false;
-        _cluster.Run(0.1);
+        AfterTheSave(() => _saver.Replica.Add([keys[1]]));
+
         Assert.Equal(1, SavedKeys);
         Assert.False(isAnswered());
 
         DelayFiles(false);
         _cluster.Within(0.1, isAnswered);
         Assert.Equal(2, SavedKeys);
+    }
+
+    [Fact]
+    public void A_reply_does_not_confirm_a_key_that_is_newer_than_its_call()
+    {
+        var keys = Keys(2);
+        DelayFiles(true);
+        var change = _one.Add(keys[0]);
+        _cluster.Run(0.1);
+
+        AfterTheSave(() =>
+        {
+            change = _one.Add(keys[1]);
+            _saver.Replica.Add([keys[1]]);
+        });
+
+        Assert.Equal(1, SavedKeys);
+        Assert.False(change.IsCompleted);
+
+        DelayFiles(false);
+        _cluster.Within(0.1, () => change.IsCompletedSuccessfully);
+        Assert.Equal(2, SavedKeys);
+    }
+
+    [Fact]
+    public void Calls_that_wait_for_the_same_key_share_one_sync()
+    {
+        var keys = Keys(1);
+        DelayFiles(true);
+        _saver.Replica.Add(keys);
+        Func<bool>[] calls = [CallSaverWithNamesOf(keys), CallSaverWithNamesOf(keys)];
+
+        // The first sync finds one new file, and only a further sync would find the other.
+        PutKeyInto("first.xml");
+        _ = _saver.Replica.Changed.ContinueWith(
+            _ => PutKeyInto("second.xml"),
+            CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
+        DelayFiles(false);
+        _cluster.Within(0.1, () => calls.All(isAnswered => isAnswered()));
+
+        Assert.Equal((2, 3), (_saver.Replica.KeyCount, SavedKeys));
+
+        void PutKeyInto(string name) => File.WriteAllText(_folder[name], Key(Guid.NewGuid()).Xml);
     }
 
     [Fact]
@@ -85,6 +125,18 @@ public sealed class KeyRingSavingTests : IDisposable
         var call = _one.Machine.Messages.Ask(_saver.Machine.Identity, "data-protection.Shop", payload);
         _cluster.Run(0.1);
         return () => call is { HasEnded: true, Failure: null };
+    }
+
+    /// <summary>Lets the delayed save run, and acts before the extension has learnt of its end. Later saves are delayed again.</summary>
+    private void AfterTheSave(Action act)
+    {
+        _saver.Process.Scheduler.StallsWorkers = true;
+        DelayFiles(false);
+        _cluster.Run(2.5);
+        DelayFiles(true);
+        act();
+        _saver.Process.Scheduler.StallsWorkers = false;
+        _cluster.Run(0.1);
     }
 
     /// <summary>The thread for files has ended for lack of work, so it is the only one that a shortage of threads holds up.</summary>

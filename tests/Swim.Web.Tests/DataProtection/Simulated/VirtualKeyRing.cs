@@ -106,7 +106,7 @@ internal sealed class VirtualKeyRing
         var member = process.Context;
         var logger = member.CreateLogger(process.Log);
         var problems = new KeyRingProblems(member.SetHint, logger);
-        var files = directory is null ? null : new KeyDirectory(new(directory), process.Log, logger);
+        var files = directory is null ? null : new KeyDirectory(new(directory), logger);
         Store = new KeyRingStore(files, problems);
         Extension = KeyRingExtension.Attach(member, Application, Store, problems, RequestKey, logger);
         Waits = new KeyRingWaits(Replica, Extension, member);
