@@ -42,7 +42,9 @@ let private all: Test list =
             let hasServer () = agent.Run.Errors |> List.exists _.Contains("Microsoft.Hosting")
             use other = new Agent($"--join {agent.EndPoint}")
             let seconds () = agent.Run.Lines |> List.filter _.Contains(" statistics ") |> List.length
-            eventually "three seconds have passed" (fun () -> seconds () >= 3)
+            agent.Run.Until("the join", _.Contains(other.Identity)) |> ignore
+            let joinedAt = seconds ()
+            eventually "three seconds have passed" (fun () -> seconds () >= joinedAt + 3)
             eventually "the server starts without a client" hasServer
             use client = new HttpClient(BaseAddress = Uri agent.Url)
             let counters = JsonNode.Parse(client.GetStringAsync("counters").Result) |> nonNull

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Swim.Web.SignalR;
@@ -7,7 +8,7 @@ namespace Swim.Web.Tests.SignalR;
 /// <summary>The steps of <c>docs/moving-from-redis.md</c> for SignalR, with Microsoft's backplane on a real Redis.</summary>
 public sealed class HubBridgeTests : HubFarm
 {
-    private readonly List<(HubServer Server, HubClient Client)> _running = [];
+    private readonly List<(HubServer Server, Reader Reader)> _running = [];
     private int _sent;
 
     [Fact]
@@ -78,7 +79,7 @@ public sealed class HubBridgeTests : HubFarm
         await ChatUntilAsync(starting);
         var client = await ConnectAsync(await starting, user: "ann");
         await client.JoinAsync("room");
-        _running.Add((await starting, client));
+        _running.Add((await starting, new Reader(client, firstNumber: _sent)));
         await ChatUntilAsync(Task.CompletedTask);
 
         if (_running.Count > 2)
@@ -97,14 +98,32 @@ public sealed class HubBridgeTests : HubFarm
             {
                 foreach (var audience in new[] { clients.All, clients.Group("room"), clients.User("ann") })
                 {
-                    var text = $"{_sent++}";
-                    await audience.SendAsync("Text", text, Deadline.Token);
-                    await Task.WhenAll(_running.Select(one => one.Client.ExpectAsync(text)));
+                    var number = _sent++;
+                    await audience.SendAsync("Text", $"{number}", Deadline.Token);
+                    await Task.WhenAll(_running.Select(one => one.Reader.ExpectAsync(number)));
                 }
             }
         } while (!step.IsCompleted && _running.Count > 0);
 
         await step;
+    }
+
+    /// <summary>A client must get all messages from its first number on. An earlier one may still be under way to its instance, and may arrive once.</summary>
+    private sealed class Reader(HubClient client, int firstNumber)
+    {
+        private readonly HashSet<int> _earlier = [];
+
+        public async Task ExpectAsync(int number)
+        {
+            int next;
+
+            do
+            {
+                next = int.Parse(await client.NextAsync(), CultureInfo.InvariantCulture);
+            } while (next < firstNumber && _earlier.Add(next));
+
+            Assert.Equal(number, next);
+        }
     }
 }
 
