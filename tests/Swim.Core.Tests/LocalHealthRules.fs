@@ -82,6 +82,17 @@ let private scoreTests =
             endPeriod core |> ignore
             Expect.equal (score core) 2 "one helper nacked"
 
+        testCase "R14.1 a Nack no longer counts when a late timer has chosen other helpers"
+        <| fun () ->
+            let core = withPeers [ 2..40 ]
+            Given.silentPeriod core |> ignore
+            let former = core.State.Probe.Helpers.Head
+            nackFrom former core
+            Given.indirectStage core |> ignore
+            Expect.isFalse (List.contains former core.State.Probe.Helpers) "it is not asked again"
+            endPeriod core |> ignore
+            Expect.equal (score core) 3 "none of the three helpers said anything"
+
         testCase "R14.1 without helpers a failed probe costs one, and an answered one brings one back"
         <| fun () ->
             let core = withPeers [ 2 ]

@@ -111,7 +111,13 @@ module internal Probing =
                 if step.Rules.Config.Syncs then
                     Sending.sendPingOverStream step probed (Message.ping probe.Number)
 
-                step.Change().Probe <- { probe with Helpers = List.ofSeq helpers }
+                let asked = List.ofSeq helpers
+
+                let isAsked (one: 'Id) : bool =
+                    List.exists (fun other -> step.Identities.SameIdentity(one, other)) asked
+
+                // R14.1: the late timer of an earlier probe of this target may have chosen other helpers, whose Nacks no longer count.
+                step.Change().Probe <- { probe with Helpers = asked; Nacks = List.filter isAsked probe.Nacks }
             | _ -> ()
 
     /// R7.4: the target answered.
