@@ -103,6 +103,7 @@ public sealed class KeyDirectoryTests : IDisposable
         KeyRingEntry[] deletions = [.. keys.Select(key => KeyRingEntry.DeletionOf(key.KeyId!.Value))];
         var other = new KeyDirectory(new(_folder[""]), new FakeLogger());
         other.Write(keys, []);
+        var stored = other.Read();
 
         // The warning about a skipped file comes during the reading. There are many, so that some key is listed after the first.
         foreach (var key in keys)
@@ -110,12 +111,9 @@ public sealed class KeyDirectoryTests : IDisposable
             File.WriteAllText(_folder[$"{key.Name}-skipped.xml"], "<key />");
         }
 
-        var reader = new KeyDirectory(
-            new(_folder[""]),
-            new FakeLogger(_ => other.Write(deletions, [.. keys]))
-        );
+        var reader = new KeyDirectory(new(_folder[""]), new FakeLogger(_ => other.Write(deletions, stored)));
 
-        Assert.Equal(keys.Length, reader.Read().Count(entry => entry.Kind == EntryKind.Deletion));
+        Assert.Equal(keys.Length, reader.Read().Count(one => one.Entry.Kind == EntryKind.Deletion));
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class KeyRingFuzzTests
 
                 var directory = new KeyDirectory(new(folder[""]), NullLogger.Instance);
                 directory.Write(replica.Entries, []);
-                Assert.Equal(Texts(replica.Entries), Texts(directory.Read()));
+                Assert.Equal(Texts(replica.Entries), Texts(directory.Read().Select(one => one.Entry)));
                 var bytes = folder.Files.Sum(name => new FileInfo(folder[name]).Length);
                 Assert.InRange(bytes, 0, 3L * replica.Entries.Sum(entry => entry.Xml.Length));
 

@@ -5,6 +5,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Web.DataProtection;
 
+/// <summary>An entry that a <see cref="KeyDirectory"/> has, and its file.</summary>
+internal sealed record StoredEntry(KeyRingEntry Entry, FileInfo File);
+
 /// <summary>
 /// The copy of a key ring on disk. Keys and revocations are the files of <c>PersistKeysToFileSystem</c>. A deletion is an empty file with
 /// another extension, which that repository ignores. Several instances may use one directory.
@@ -24,16 +27,16 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         exception is IOException or UnauthorizedAccessException or InvalidDataException;
 
     /// <exception cref="InvalidDataException">A file is damaged. It is not skipped, because it may be a revocation.</exception>
-    public List<KeyRingEntry> Read()
+    public List<StoredEntry> Read()
     {
-        var entries = new List<KeyRingEntry>();
+        var stored = new List<StoredEntry>();
         directory.Create();
 
-        foreach (var (_, entry) in ReadFiles())
+        foreach (var (file, entry) in ReadFiles())
         {
             if (entry is not null)
             {
-                entries.Add(entry);
+                stored.Add(new StoredEntry(entry, file));
             }
             else if (!_hasSkippedKey)
             {
@@ -46,19 +49,19 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         {
             if (Guid.TryParse(Path.GetFileNameWithoutExtension(file.Name), out var id))
             {
-                entries.Add(KeyRingEntry.DeletionOf(id));
+                stored.Add(new StoredEntry(KeyRingEntry.DeletionOf(id), file));
             }
         }
 
-        return entries;
+        return stored;
     }
 
     /// <summary>Writes the entries that are missing, and then removes the files of deleted keys.</summary>
     /// <param name="entries">All entries of the ring.</param>
     /// <param name="stored">The entries that <see cref="Read"/> has just found.</param>
-    public void Write(KeyRingEntry[] entries, List<KeyRingEntry> stored)
+    public void Write(KeyRingEntry[] entries, List<StoredEntry> stored)
     {
-        var storedNames = stored.Select(entry => entry.Name).ToHashSet();
+        var storedNames = stored.Select(one => one.Entry.Name).ToHashSet();
 
         // Keys come last, so that a crash leaves no key without its revocation.
         foreach (var entry in entries.OrderBy(entry => entry.Kind == EntryKind.Key))
@@ -73,20 +76,16 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
             .Where(one => one.Kind == EntryKind.Deletion)
             .Select(one => one.KeyId)
             .ToHashSet();
+        var obsolete = stored.Where(one => IsObsolete(one.Entry));
 
-        if (stored.Exists(IsObsolete))
+        // Keys are removed first, so that a crash leaves no key without its revocation.
+        foreach (var (_, file) in obsolete.OrderBy(one => one.Entry.Kind != EntryKind.Key))
         {
-            var obsolete = ReadFiles().Where(one => IsObsolete(one.Entry));
-
-            // Keys go first, for the same reason.
-            foreach (var (file, _) in obsolete.OrderBy(one => one.Entry!.Kind != EntryKind.Key))
-            {
-                file.Delete();
-            }
+            file.Delete();
         }
 
-        bool IsObsolete(KeyRingEntry? entry) =>
-            entry is { Kind: EntryKind.Key or EntryKind.Revocation } && deleted.Contains(entry.KeyId);
+        bool IsObsolete(KeyRingEntry entry) =>
+            entry.Kind is EntryKind.Key or EntryKind.Revocation && deleted.Contains(entry.KeyId);
     }
 
     /// <summary>Returns null for a file that can be skipped.</summary>
@@ -159,7 +158,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         catch (IOException) when (File.Exists(Path.Combine(FullName, $"{entry.Name}.xml")))
         {
             // Usually another instance with the same directory has written it first. Otherwise a skipped file has the name.
-            if (!Read().Exists(stored => stored.Name == entry.Name))
+            if (!Read().Exists(stored => stored.Entry.Name == entry.Name))
             {
                 Create($"{entry.Name}-{KeyRingEntry.HashOf(entry.Xml)}.xml", entry.Xml);
             }

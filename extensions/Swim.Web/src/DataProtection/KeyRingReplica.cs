@@ -47,6 +47,14 @@ internal sealed class KeyRingReplica
         }
     }
 
+    public bool Has(string name)
+    {
+        lock (_lock)
+        {
+            return _entries.ContainsKey(name);
+        }
+    }
+
     /// <summary>Whether the ring has this key or its deletion.</summary>
     public bool Knows(Guid key)
     {

@@ -11,8 +11,8 @@ internal sealed class KeyRingStore
     private readonly KeyDirectory? _directory;
     private readonly KeyRingProblems _problems;
 
-    // The entries that the last sync has saved, or has failed to. Those that were read at the start count as saved.
-    private volatile KeyRingEntry[] _synced;
+    // The names of the entries that the last sync has saved, or has failed to. Those that were read at the start count as saved.
+    private volatile HashSet<string> _synced;
 
     /// <exception cref="InvalidOperationException">The directory cannot be read.</exception>
     public KeyRingStore(KeyDirectory? directory, KeyRingProblems problems)
@@ -22,9 +22,9 @@ internal sealed class KeyRingStore
 
         try
         {
-            var stored = directory?.Read() ?? [];
+            var stored = directory?.Read().ConvertAll(one => one.Entry) ?? [];
             Replica.Add(stored);
-            _synced = Replica.Entries;
+            _synced = NamesOf(Replica.Entries);
 
             if (!stored.TrueForAll(Replica.Covers))
             {
@@ -106,10 +106,11 @@ internal sealed class KeyRingStore
         effects.UseFiles(SyncDirectory, ended);
     }
 
-    private static IEnumerable<string> NamesOf(KeyRingEntry[] entries) => entries.Select(entry => entry.Name);
+    private static HashSet<string> NamesOf(KeyRingEntry[] entries) =>
+        [.. entries.Select(entry => entry.Name)];
 
     private bool HasUnsaved(string[] names) =>
-        _directory is not null && NamesOf(Replica.Entries).Except(NamesOf(_synced)).Intersect(names).Any();
+        _directory is not null && names.Any(name => Replica.Has(name) && !_synced.Contains(name));
 
     /// <summary>
     /// Takes in what other programs have put into the directory, and writes what it lacks. A failure is only reported, because the ring
@@ -129,7 +130,7 @@ internal sealed class KeyRingStore
             try
             {
                 var stored = _directory.Read();
-                Replica.Add(stored);
+                Replica.Add(stored.Select(one => one.Entry));
                 entries = Replica.Entries;
                 _directory.Write(entries, stored);
                 _problems.Clear(Subject);
@@ -142,7 +143,7 @@ internal sealed class KeyRingStore
                 );
             }
 
-            _synced = entries;
+            _synced = NamesOf(entries);
         }
     }
 }

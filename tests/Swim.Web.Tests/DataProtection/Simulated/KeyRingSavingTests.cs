@@ -122,7 +122,7 @@ public sealed class KeyRingSavingTests : IDisposable
         var ring = new KeyRingReplica();
         ring.Add(entries);
         var payload = ring.MessageFor(null).ToBytes();
-        var call = _one.Machine.Messages.Ask(_saver.Machine.Identity, "data-protection.Shop", payload);
+        var call = _one.Machine.Messages.Ask(_saver.Machine.Identity, VirtualKeyRing.ShopTopic, payload);
         _cluster.Run(0.1);
         return () => call is { HasEnded: true, Failure: null };
     }

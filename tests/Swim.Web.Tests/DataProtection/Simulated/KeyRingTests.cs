@@ -9,7 +9,7 @@ public sealed class KeyRingTests
 {
     private const int KeysEnd = 104;
     private const int NotHandedOver = 105;
-    private const string Topic = "data-protection.Shop";
+    private const string Topic = VirtualKeyRing.ShopTopic;
 
     private readonly VirtualCluster _cluster = new();
 

@@ -6,6 +6,9 @@ namespace Swim.Web.Tests.Simulated;
 /// <summary>The key ring of one process, with the extension and the driver that ship. It stands in only for Data Protection's key manager.</summary>
 internal sealed class VirtualKeyRing
 {
+    /// <summary>The topic of the default application.</summary>
+    public const string ShopTopic = "data-protection.Shop";
+
     private const string Dates =
         "<creationDate>2026-01-01T00:00:00Z</creationDate><activationDate>2026-01-01T00:00:00Z</activationDate><expirationDate>2026-04-01T00:00:00Z</expirationDate>";
 
