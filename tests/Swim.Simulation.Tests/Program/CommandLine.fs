@@ -51,13 +51,17 @@ let rec private large (options: Large.Options) (arguments: string list) : int =
         2
 
 let private replay (search: Search<'Case>) (case: string) : int =
-    match Search.replay search case with
-    | Some failure ->
-        printfn $"{failure}"
-        1
-    | None ->
-        printfn "No check fails in it."
-        0
+    try
+        match Search.replay search case with
+        | Some failure ->
+            printfn $"{failure}"
+            1
+        | None ->
+            printfn "No check fails in it."
+            0
+    with :? ArgumentException ->
+        eprintfn $"'{case}' is not a case. Copy the whole command that the failed test has printed."
+        2
 
 /// Runs a command: its exit code, or none if the first argument is no command.
 let run (arguments: string list) : int option =
