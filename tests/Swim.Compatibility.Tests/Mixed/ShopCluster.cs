@@ -23,11 +23,7 @@ internal sealed class ShopCluster : IAsyncDisposable
     public async Task<Shop> AddAsync(ShopProgram program, params string[] settings)
     {
         var name = $"{program.Program.Libraries}-{_started.Count}";
-
-        // The first release starts its job after SettleTime even if it has not joined by then, so the start waits for the seed.
-        string[] joining = _serving is [.., var seed]
-            ? [$"Swim:Seeds:0={seed.Address}", $"Swim:JoinTimeout={Deadline.Generous}"]
-            : [];
+        var joining = _serving is [.., var seed] ? JoiningSettings(program, seed) : [];
         var process = new MemberProcess(
             program.Program,
             [
@@ -111,6 +107,14 @@ internal sealed class ShopCluster : IAsyncDisposable
     {
         await Task.WhenAll(_started.Select(process => process.DisposeAsync().AsTask()));
         _folder.Dispose();
+    }
+
+    private static string[] JoiningSettings(ShopProgram program, Shop seed)
+    {
+        string[] settings = [$"Swim:Seeds:0={seed.Address}", $"Swim:JoinTimeout={Deadline.Generous}"];
+
+        // The first release starts its job after SettleTime even while it is still joining, unless the job needs a second member.
+        return program.Release.Version == Release.V297 ? [.. settings, "MinimumMembers=2"] : settings;
     }
 
     private static async Task<IEnumerable<Run>> RunsAsync(Shop shop) =>

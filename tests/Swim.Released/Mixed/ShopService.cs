@@ -98,6 +98,11 @@ internal sealed partial class ShopService(IConfiguration settings)
     {
         options.SettleTime = SettleTime;
         NameJob(options, name);
+
+        if (settings.GetValue<int?>("MinimumMembers") is { } minimum)
+        {
+            options.MinimumMembers = minimum;
+        }
     }
 
     private void AddCommands()
