@@ -70,8 +70,78 @@ public sealed class LeaseLimitTests : LeasedCluster
             Job.History.Zip(Job.History.Skip(1)),
             pair => Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 5)
         );
-        var last = Job.History[^1];
-        Assert.Equal(last.BeganAt - seconds, (last.Occasion.ScheduledAt!.Value - Midnight).TotalSeconds, 0.1);
+        Assert.Equal(-seconds, LeadOf(Job.History[^1]), 0.1);
+    }
+
+    [Theory]
+    [InlineData(50, 0, false)]
+    [InlineData(120, 0, false)]
+    [InlineData(120, 0, true)]
+    [InlineData(0, -120, false)]
+    [Trait("Tier", "Slow")]
+    public void R22_6_a_successor_whose_clock_is_behind_that_of_the_holder_continues_and_repeats_nothing(
+        int holderError,
+        int successorError,
+        bool crashes
+    )
+    {
+        Options.Schedule = "2s";
+        Job.RunSeconds = 0.1;
+        var all = Form(3);
+        all[0].ClockError = TimeSpan.FromSeconds(holderError);
+        all[1].ClockError = all[2].ClockError = TimeSpan.FromSeconds(successorError);
+        Cluster.Run(9.5);
+
+        if (crashes)
+        {
+            all[0].Crash();
+        }
+        else
+        {
+            all[0].Process.Stop();
+        }
+
+        Cluster.Run(270);
+
+        JobHistory.CheckStrictly(Job.History);
+        Assert.All(
+            Job.History.Zip(Job.History.Skip(1)),
+            pair => Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 10)
+        );
+        Assert.Equal(successorError, LeadOf(Job.History[^1]), 0.1);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R22_6_a_successor_follows_its_own_clock_if_that_of_the_holder_was_more_than_an_hour_ahead()
+    {
+        Options.Schedule = "2s";
+        Job.RunSeconds = 0.1;
+        var holder = Form(3)[0];
+        holder.ClockError = TimeSpan.FromMinutes(62);
+        Cluster.Run(9.5);
+        holder.Process.Stop();
+        Cluster.Run(10);
+
+        Assert.NotSame(holder, Job.History[^1].Process.Machine);
+        Assert.Equal(0, LeadOf(Job.History[^1]), 0.1);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R22_6_a_run_that_may_have_succeeded_by_a_clock_that_is_ahead_is_not_repeated()
+    {
+        Options.Schedule = "2s";
+        Job.RunSeconds = 1;
+        var holder = Form(3)[0];
+        Cluster.Within(3, () => Job.History[^1].EndedAt is not null);
+        holder.ClockError = TimeSpan.FromSeconds(120);
+        Cluster.Within(3, () => Job.History[^1].EndedAt is null);
+        Cluster.Split(holder);
+        Cluster.Run(30);
+
+        Assert.NotSame(holder, Job.History[^1].Process.Machine);
+        JobHistory.CheckStrictly(Job.History);
     }
 
     [Theory]
@@ -188,4 +258,8 @@ public sealed class LeaseLimitTests : LeasedCluster
         );
         Assert.All(all, one => Assert.NotNull(Ask(faulty, one, request)));
     }
+
+    /// <summary>The seconds by which the scheduled time of a run is ahead of the true time of its begin.</summary>
+    private static double LeadOf(VirtualRun run) =>
+        (run.Occasion.ScheduledAt!.Value - Midnight).TotalSeconds - run.BeganAt;
 }

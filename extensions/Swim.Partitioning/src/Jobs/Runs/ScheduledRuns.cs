@@ -71,6 +71,7 @@ internal sealed class ScheduledRuns(
     /// <param name="isInDoubt">Whether that run may have succeeded at a member that is silent.</param>
     public (LatestRun? Run, TimeSpan Wait) Plan(NodeIdentity self, LatestRun? latest, bool isInDoubt)
     {
+        FollowFormerHolder(isInDoubt ? latest : null);
         var now = _time.Now;
         var since = ScheduleSince(now);
 
@@ -140,6 +141,21 @@ internal sealed class ScheduledRuns(
     }
 
     public void ForgetFailures() => (_retryAt, _loggedDue) = (default, default);
+
+    /// <summary>
+    /// R22.6: if the clock of a former holder was ahead, the lease has a run that is still in the future here. The schedule continues from
+    /// that run, because ignoring it would repeat scheduled times, and waiting for it would pause the job.
+    /// </summary>
+    private void FollowFormerHolder(LatestRun? inDoubt)
+    {
+        DateTimeOffset?[] runs = [_reported is { HasRun: true } ? _reported.Time : null, inDoubt?.PlannedAt];
+
+        if (runs.Max() is { } last && last > _time.Now)
+        {
+            _time.ContinueFrom(last);
+            Merge(null, _time.Now);
+        }
+    }
 
     /// <summary>A time whose run has failed is not done, but it was not missed either. All attempts for one time agree.</summary>
     private bool IsCatchUp(DateTimeOffset scheduledAt, DateTimeOffset firstUndone, LatestRun? latest)

@@ -26,6 +26,17 @@ internal sealed class SteadyTime(TimeSpan maxStep)
         _elapsed = elapsed;
     }
 
+    /// <summary>Continues from a later time that another clock has reached, as if this clock had been set back from there.</summary>
+    public void ContinueFrom(DateTimeOffset time)
+    {
+        var lead = Lead + (time - Now);
+
+        if (lead <= maxStep)
+        {
+            (Now, Lead) = (time, lead);
+        }
+    }
+
     /// <summary>How long it really takes until this time reaches a later one.</summary>
     public TimeSpan Until(DateTimeOffset time)
     {
