@@ -74,7 +74,6 @@ public sealed class LeaseLimitTests : LeasedCluster
     }
 
     [Theory]
-    [InlineData(50, 0, false)]
     [InlineData(120, 0, false)]
     [InlineData(120, 0, true)]
     [InlineData(0, -120, false)]
@@ -142,6 +141,84 @@ public sealed class LeaseLimitTests : LeasedCluster
 
         Assert.NotSame(holder, Job.History[^1].Process.Machine);
         JobHistory.CheckStrictly(Job.History);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R22_6_handovers_do_not_put_off_the_run_after_one_by_a_clock_that_is_ahead()
+    {
+        Options.Schedule = "20s";
+        Job.RunSeconds = 0.1;
+        Form(5)[0].ClockError = TimeSpan.FromSeconds(120);
+        Cluster.Within(21, () => LeadOf(Job.History[^1]) > 119);
+        var ahead = Job.History[^1];
+
+        for (var handovers = 0; handovers < 2; handovers++)
+        {
+            Cluster.Run(15);
+            Assert.Single(Job.Holders).Process.Stop();
+        }
+
+        Assert.Equal(10, UntilRun(Job.History.Count + 1, atMost: 60), 1.0);
+        Assert.Equal(ahead.Occasion.ScheduledAt!.Value.AddSeconds(20), Job.History[^1].Occasion.ScheduledAt);
+    }
+
+    [Theory]
+    [InlineData(30)]
+    [InlineData(200)]
+    [Trait("Tier", "Slow")]
+    public void R22_6_a_successor_continues_after_the_times_that_a_clock_that_is_ahead_has_skipped(
+        int hangSeconds
+    )
+    {
+        Options.Schedule = "2s";
+        Job.RunSeconds = 0.1;
+        var holder = Form(3)[0];
+        holder.ClockError = TimeSpan.FromSeconds(120);
+        Job.RunSeconds = 1e6;
+        Cluster.Run(hangSeconds);
+        Job.RunSeconds = 0.1;
+
+        holder.Process.Job!.CancelRun();
+        var skippedUntil = Midnight.AddSeconds(Cluster.Seconds + 120);
+        holder.Process.Stop();
+
+        UntilRun(Job.History.Count + 1, atMost: 6);
+        Assert.InRange(Job.History[^1].Occasion.ScheduledAt!.Value, skippedUntil, skippedUntil.AddSeconds(4));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R22_6_a_successor_whose_clock_is_less_than_a_minute_behind_begins_no_run_early()
+    {
+        Options.Schedule = "2s";
+        Job.RunSeconds = 0.1;
+        var holder = Form(3)[0];
+        holder.ClockError = TimeSpan.FromSeconds(30);
+        Cluster.Run(9.5);
+        holder.Process.Stop();
+
+        UntilRun(Job.History.Count + 1, atMost: 35);
+
+        Assert.Equal(0, LeadOf(Job.History[^1]), 0.1);
+        JobHistory.CheckStrictly(Job.History);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R22_6_a_clock_that_is_set_back_by_more_than_an_hour_is_followed_at_once()
+    {
+        Options.Schedule = "1m";
+        Job.RunSeconds = 0.1;
+        var holder = Cluster.Form(1, prepare: one => one.Job = Job)[0];
+        Cluster.Within(70, () => Job.History.Count == 1);
+        Cluster.Run(30);
+
+        // The last run is now less than an hour ahead.
+        holder.ClockError = TimeSpan.FromSeconds(-3610);
+        UntilRun(2, atMost: 65);
+
+        Assert.Equal(-3610, LeadOf(Job.History[^1]), 0.1);
     }
 
     [Theory]

@@ -39,6 +39,7 @@ internal sealed class ScheduledRuns(
     private DateTimeOffset _loggedDue;
     private DateTimeOffset _retryAt;
     private DateTimeOffset? _skippedUntil;
+    private DateTimeOffset? _skippedByHolder;
     private string _keyName = "";
 
     /// <summary>The last run that is known to have succeeded.</summary>
@@ -55,13 +56,12 @@ internal sealed class ScheduledRuns(
     public void Remember(JobView view, string keyName, string? reported)
     {
         _time.Advance(view.Now, view.Elapsed);
-        var now = _time.Now;
         view.Snapshot.TryGetState(RunMark.KeyOf(keyName), out var state);
         _keyName = keyName;
         _shared = RunMark.Parse(Encoding.UTF8.GetString(state.Span));
-        _reported = RunMark.Parse(reported);
-        _startedAt ??= now;
-        Merge(_ended, now);
+        _startedAt ??= _time.Now;
+        FollowHolder(RunMark.Parse(reported));
+        Merge(_ended, _time.Now);
         _ended = null;
     }
 
@@ -71,7 +71,8 @@ internal sealed class ScheduledRuns(
     /// <param name="isInDoubt">Whether that run may have succeeded at a member that is silent.</param>
     public (LatestRun? Run, TimeSpan Wait) Plan(NodeIdentity self, LatestRun? latest, bool isInDoubt)
     {
-        FollowFormerHolder(isInDoubt ? latest : null);
+        var doubtful = isInDoubt ? latest?.PlannedAt : null;
+        Follow(doubtful);
         var now = _time.Now;
         var since = ScheduleSince(now);
 
@@ -80,7 +81,7 @@ internal sealed class ScheduledRuns(
             Merge(new RunMark(Min(_startedAt ?? now, now), HasRun: false), now);
         }
 
-        DateTimeOffset?[] done = [_known!.Time, since, isInDoubt ? latest!.PlannedAt : null];
+        DateTimeOffset?[] done = [_known!.Time, since, doubtful];
         var next = NextAfter(done.Where(time => time is { } at && IsPlausible(at, now)).Max() ?? _known.Time);
 
         // A retry may have been planned by a clock that was ahead.
@@ -143,17 +144,36 @@ internal sealed class ScheduledRuns(
     public void ForgetFailures() => (_retryAt, _loggedDue) = (default, default);
 
     /// <summary>
-    /// R22.6: if the clock of a former holder was ahead, the lease has a run that is still in the future here. The schedule continues from
-    /// that run, because ignoring it would repeat scheduled times, and waiting for it would pause the job.
+    /// R22.6: follows the times that the holder has run or skipped. That happens when this member hears of them, so that a handover does not
+    /// begin the wait for the next time anew. It happens only once, because this member's clock may be set back by more than an hour later.
     /// </summary>
-    private void FollowFormerHolder(LatestRun? inDoubt)
+    private void FollowHolder(RunMark? reported)
     {
-        DateTimeOffset?[] runs = [_reported is { HasRun: true } ? _reported.Time : null, inDoubt?.PlannedAt];
+        var skippedUntil = reported is null ? null : history.Schedule?.Since;
 
-        if (runs.Max() is { } last && last > _time.Now)
+        if (reported is { HasRun: true } && reported != _reported)
         {
-            _time.ContinueFrom(last);
-            Merge(null, _time.Now);
+            Follow(reported.Time);
+        }
+
+        if (skippedUntil != _skippedByHolder)
+        {
+            Follow(skippedUntil);
+        }
+
+        _reported = reported;
+        _skippedByHolder = skippedUntil;
+    }
+
+    /// <summary>
+    /// A successor waits for its own clock to reach a plausible time of the holder. It cannot wait for a later one without pausing the job,
+    /// nor ignore it without repeating scheduled times, so the schedule continues from there.
+    /// </summary>
+    private void Follow(DateTimeOffset? reached)
+    {
+        if (reached is { } time && !IsPlausible(time, _time.Clock))
+        {
+            _time.ContinueFrom(time);
         }
     }
 

@@ -13,6 +13,9 @@ internal sealed class SteadyTime(TimeSpan maxStep)
 
     public DateTimeOffset Now { get; private set; }
 
+    /// <summary>The time of day by the machine's clock.</summary>
+    public DateTimeOffset Clock => Now - Lead;
+
     /// <summary>How far this time is ahead of the clock.</summary>
     private TimeSpan Lead { get; set; }
 
@@ -26,14 +29,13 @@ internal sealed class SteadyTime(TimeSpan maxStep)
         _elapsed = elapsed;
     }
 
-    /// <summary>Continues from a later time that another clock has reached, as if this clock had been set back from there.</summary>
-    public void ContinueFrom(DateTimeOffset time)
+    /// <summary>If another clock has reached a later time, this continues as if its own clock had been set back from there.</summary>
+    public void ContinueFrom(DateTimeOffset reached)
     {
-        var lead = Lead + (time - Now);
-
-        if (lead <= maxStep)
+        if (reached > Now && reached - Clock <= maxStep)
         {
-            (Now, Lead) = (time, lead);
+            Lead = reached - Clock;
+            Now = reached;
         }
     }
 
