@@ -33,11 +33,16 @@ internal sealed class Fleet(FaultRun run)
         }
     }
 
-    /// <summary>Whether an instance has begun to stop while it held a running one Down. The partition can last until that instance ends (R17.9).</summary>
+    /// <summary>
+    /// Whether an instance has begun to stop while it held a running one Down, or knew none of them. The partition can last until that instance
+    /// ends (R17.9).
+    /// </summary>
     public bool HasStoppingInstanceApart =>
         Running.Exists(one =>
             one.IsStopping
-            && Serving.Exists(other => one.Member.Snapshot.StandingOf(other.Identity) == Standing.Silent)
+            && Serving.ConvertAll(other => one.Member.Snapshot.StandingOf(other.Identity))
+                is [_, ..] standings
+            && (standings.Contains(Standing.Silent) || !standings.Contains(Standing.Active))
         );
 
     /// <summary>When the last of the first instances started; infinite until then.</summary>
