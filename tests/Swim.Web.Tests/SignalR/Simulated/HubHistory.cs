@@ -184,7 +184,7 @@ internal sealed class HubHistory(FaultRun run)
             return true;
         }
 
-        if (IsCalm(message.At, message.At + DeliverySeconds))
+        if (IsCalm(message.At, message.At + DeliverySeconds) && !LacksThreadToReconnect(message, owner))
         {
             var isSlow = run.Timeline.Has(
                 Harm.BrokenTcp,
@@ -204,6 +204,15 @@ internal sealed class HubHistory(FaultRun run)
                 contact != Contact.Known && IsOutOfReach(message, owner, contact)
             );
     }
+
+    /// <summary>A handshake needs a thread, so an outage lasts for two instances until the end of a shortage that has begun during it.</summary>
+    private bool LacksThreadToReconnect(Message message, VirtualHub owner) =>
+        run
+            .Timeline.During(Harm.Starvation, message.At - RecoverySeconds, message.At)
+            .Any(one =>
+                one.Victims.Intersect([message.Sender.Process, owner.Process]).Any()
+                && !IsCalm(one.From, one.From)
+            );
 
     /// <summary>The report that an instance has vanished is not enough, because its messages follow if it returns.</summary>
     private bool IsReported(Message message, VirtualHub owner) =>
