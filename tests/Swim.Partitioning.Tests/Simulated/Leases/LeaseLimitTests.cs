@@ -116,9 +116,11 @@ public sealed class LeaseLimitTests : LeasedCluster
     {
         Options.Schedule = "2s";
         Job.RunSeconds = 0.1;
-        var holder = Form(3)[0];
+        var all = Form(3);
+        var holder = all[0];
         holder.ClockError = TimeSpan.FromMinutes(62);
         Cluster.Run(9.5);
+        Assert.InRange(all[1].LastRunFile!.Time, Midnight, Midnight.AddSeconds(Cluster.Seconds));
         holder.Process.Stop();
         Cluster.Run(10);
 
