@@ -52,6 +52,7 @@ public sealed class KeyRingLogicTests
     [InlineData("null")]
     [InlineData("""{"format":1}""")]
     [InlineData("""{"format":1,"names":null,"entries":[]}""")]
+    [InlineData("""{"format":1,"names":[null],"entries":[]}""")]
     [InlineData("""{"format":2,"names":[],"entries":[]}""")]
     public void A_malformed_message_is_refused(string json) =>
         Assert.Null(KeyRingMessage.Read(Encoding.UTF8.GetBytes(json)));

@@ -18,13 +18,18 @@ internal sealed class KeyRingMessage
 
     private bool IsWithinLimits => Math.Max(Names.Length, Entries.Length) <= KeyRingReplica.MaxEntries;
 
+    // The serializer does not check the elements of an array for null.
+    private bool HasNullName => Names.Any(name => name is null);
+
     /// <summary>Reads a payload; null if it is malformed, lists more than a ring holds, or has another format.</summary>
     public static KeyRingMessage? Read(ReadOnlySpan<byte> payload)
     {
         try
         {
             var message = JsonSerializer.Deserialize(payload, KeyRingJson.Default.KeyRingMessage);
-            return message?.Format == CurrentFormat && message.IsWithinLimits ? message : null;
+            return message?.Format == CurrentFormat && message is { IsWithinLimits: true, HasNullName: false }
+                ? message
+                : null;
         }
         catch (JsonException)
         {
