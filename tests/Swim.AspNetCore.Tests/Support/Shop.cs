@@ -21,6 +21,8 @@ internal sealed class Shop : IAsyncDisposable
 
     public const string CacheTopic = "cache.prices";
 
+    private static readonly TimeSpan ShortSettleTime = TimeSpan.FromMilliseconds(300);
+
     private readonly List<TestHost> _hosts = [];
     private readonly List<DashboardServer> _dashboards = [];
 
@@ -57,7 +59,7 @@ internal sealed class Shop : IAsyncDisposable
         swim.Services.AddHybridCache();
         swim.AddOwnership()
             .AddClusterCache(cache => cache.Name = "prices")
-            .AddClusterLeader("scheduler", Quick)
+            .AddClusterLeader("scheduler", leader => leader.SettleTime = ShortSettleTime)
             .AddMessageHandler("orders", (_, _, _) => default)
             .AnnounceService("stock", "http://*:8080");
         AddJob(swim, "import", "1s");
@@ -68,7 +70,7 @@ internal sealed class Shop : IAsyncDisposable
     public static void AddJob(ISwimBuilder swim, string name, string schedule) =>
         swim.AddClusterJob<NamedJob>(job =>
         {
-            Quick(job);
+            job.HandOverAfterFailures = int.MaxValue;
             job.Name = name;
             job.Schedule = schedule;
         });
@@ -95,17 +97,15 @@ internal sealed class Shop : IAsyncDisposable
         await Bare.DisposeAsync();
     }
 
-    private static void Quick(ClusterJobOptions job)
-    {
-        job.SettleTime = TimeSpan.FromMilliseconds(300);
-        job.HandOverAfterFailures = int.MaxValue;
-    }
-
     private async Task AddInstanceAsync(int number, Action<ISwimBuilder> configure)
     {
         var host = new TestHost();
         host.Builder.Services.AddSingleton(Work);
-        configure(host.AddMember(Bare).Configure(options => options.Name = $"web-{number}"));
+        var settleTime = number == 1 ? ShortSettleTime : TestHost.JoinerSettleTime;
+        var swim = host.AddMember(Bare)
+            .Configure(options => options.Name = $"web-{number}")
+            .ConfigureClusterJobDefaults(job => job.SettleTime = settleTime);
+        configure(swim);
         _hosts.Add(await host.StartedAsync());
         _dashboards.Add(await DashboardServer.StartAsync(host.Cluster, new() { AllowControl = true }));
     }

@@ -55,15 +55,20 @@ public sealed class HostingTests
     public async Task The_job_moves_to_the_next_oldest_after_it_ended_at_a_member_that_stops()
     {
         var log = new RunLog();
-        using var first = await TestService.StartAsync(builder => AddJob(builder, log));
-        using var second = await TestService.StartAsync(builder => AddJob(builder, log), "", first);
+        using var first = await TestService.StartAsync(builder =>
+            AddJob(builder, log, JobService.ShortSettleTime)
+        );
+        using var second = await TestService.StartAsync(
+            builder => AddJob(builder, log, TestHost.JoinerSettleTime),
+            "",
+            first
+        );
+        await second.Log.SaysAsync("which holds its lease");
         await Deadline.UntilAsync(
-            () => second.Cluster.Members.Count == 1 && log.Running == first.Cluster.Identity,
+            () => log.Running == first.Cluster.Identity,
             () => $"the oldest runs it, and not {log.Running}"
         );
 
-        // The second may have been alone for too long before it joined.
-        log.Overlaps = 0;
         await first.StopAsync(Deadline.Token).Within("the first stops");
         await Deadline.UntilAsync(
             () => log.Running == second.Cluster.Identity,
@@ -109,13 +114,13 @@ public sealed class HostingTests
         await host.StopAsync(Deadline.Token);
     }
 
-    private static void AddJob(IHostApplicationBuilder builder, RunLog log)
+    private static void AddJob(IHostApplicationBuilder builder, RunLog log, TimeSpan settleTime)
     {
         builder.Services.AddSingleton(log);
         builder
             .Services.AddSwim()
             .Bind(builder.Configuration.GetSection("Swim"))
-            .AddClusterJob<LoggedJob>(options => options.SettleTime = TimeSpan.FromMilliseconds(300));
+            .AddClusterJob<LoggedJob>(options => options.SettleTime = settleTime);
     }
 
     /// <summary>Where the job runs, and how often it began while it ran elsewhere.</summary>
@@ -126,7 +131,7 @@ public sealed class HostingTests
         /// <summary>The member that runs it; null if none does, or several do.</summary>
         public NodeIdentity? Running => _running.ToArray() is [var only] ? only.Key : null;
 
-        public int Overlaps { get; set; }
+        public int Overlaps { get; private set; }
 
         public void Begin(NodeIdentity member)
         {

@@ -17,7 +17,7 @@ public sealed class LeaderTests
         await Deadline.UntilAsync(() => MemberJobs.Of(first.Cluster).Runners is [_], () => "it starts");
         await first.AskAsync(runs: false);
         var earlier = await LeadsAsync(first);
-        await using var second = await StartAsync(job => job.SettleTime = JobService.ShortSettleTime, first);
+        await using var second = await StartAsync(job => job.SettleTime = TestHost.JoinerSettleTime, first);
         await second.Log.SaysAsync("which holds its lease");
         Assert.Equal((true, false), (LeaderOf(first).IsLeader, LeaderOf(second).IsLeader));
 

@@ -7,6 +7,7 @@ namespace Swim.Partitioning.Tests.Jobs;
 public sealed class IdentityTests
 {
     private readonly ClusterJobOptions _options = new() { SettleTime = JobService.ShortSettleTime };
+    private readonly ClusterJobOptions _joinerOptions = new() { SettleTime = TestHost.JoinerSettleTime };
     private readonly ConcurrentQueue<(string Function, long Number)> _runs = [];
 
     [Fact]
@@ -50,7 +51,7 @@ public sealed class IdentityTests
         var log = new KeptLog();
         var running = ClusterJob.RunAsync(first, OldNameAsync, _options, null, stop.Token);
         await RunsAsync(1);
-        _ = ClusterJob.RunAsync(second, NewNameAsync, _options, log.Logger, Deadline.Token);
+        _ = ClusterJob.RunAsync(second, NewNameAsync, _joinerOptions, log.Logger, Deadline.Token);
 
         await log.SaysAsync("which holds its lease");
         Assert.Single(_runs);
@@ -78,7 +79,13 @@ public sealed class IdentityTests
         if (hasOtherVoter)
         {
             var log = new KeptLog();
-            runningAtOther = ClusterJob.RunAsync(other, NewNameAsync, _options, log.Logger, stopOther.Token);
+            runningAtOther = ClusterJob.RunAsync(
+                other,
+                NewNameAsync,
+                _joinerOptions,
+                log.Logger,
+                stopOther.Token
+            );
             await log.SaysAsync("which holds its lease");
         }
 

@@ -40,7 +40,7 @@ internal sealed class JobService : TestHost
         void Configure(ClusterJobOptions options)
         {
             options.Schedule = NotSoon;
-            options.SettleTime = ShortSettleTime;
+            options.SettleTime = seed is null ? ShortSettleTime : JoinerSettleTime;
             configure?.Invoke(options);
         }
     }

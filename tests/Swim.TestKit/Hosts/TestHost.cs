@@ -15,6 +15,12 @@ namespace Swim.TestKit;
 /// </summary>
 public class TestHost : IHost, IAsyncDisposable
 {
+    /// <summary>
+    /// The <c>SettleTime</c> of an instance that joins the holder of a job. With a short time it would begin a second lease on a busy
+    /// machine, before it has learned of the holder's job. An orderly handover does not wait for this time.
+    /// </summary>
+    public static readonly TimeSpan JoinerSettleTime = Deadline.Longest;
+
     private readonly Lazy<IHost> _host;
     private Meters? _meters;
     private int _hasEnded;

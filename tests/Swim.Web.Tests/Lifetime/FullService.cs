@@ -27,12 +27,13 @@ internal sealed class FullService : TestWebHost
         services.AddHealthChecks().AddCheck("database", () => HealthCheckResult.Healthy(), ["ready"]);
         services.AddDataProtection().PersistKeysToSwim();
         services.AddSignalR().AddSwim();
+        var settleTime = seed is null ? TimeSpan.FromMilliseconds(1) : JoinerSettleTime;
         var swim = AddMember(seed?.Cluster)
             .Configure(options => options.Keys.Add(ClusterKey))
             .Configure(options => options.DrainTime = TimeSpan.FromMilliseconds(20))
             .AddClusterCache(cache => cache.MaxStaleTime = TimeSpan.FromHours(1))
-            .AddClusterJob<Work>(job => job.SettleTime = TimeSpan.FromMilliseconds(1))
-            .AddClusterLeader("lead", job => job.SettleTime = TimeSpan.FromMilliseconds(1))
+            .AddClusterJob<Work>(job => job.SettleTime = settleTime)
+            .AddClusterLeader("lead", job => job.SettleTime = settleTime)
             .AddClusterPresence()
             .AnnounceService("shop")
             .AddOwnerForwarding();
@@ -54,7 +55,7 @@ internal sealed class FullService : TestWebHost
 
     /// <summary>
     /// The warnings and errors of the features, and the errors of the member. The warning that a job outlasts its settle time is left out,
-    /// because that time is one millisecond here. <see cref="Runs"/> shows whether the job has ended in time.
+    /// because that time can be one millisecond here. <see cref="Runs"/> shows whether the job has ended in time.
     /// </summary>
     public IEnumerable<string> Complaints =>
         from entry in Log.GetSnapshot()
