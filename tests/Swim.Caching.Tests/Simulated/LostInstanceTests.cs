@@ -55,6 +55,26 @@ public sealed class LostInstanceTests : CacheTest
         Assert.NotEmpty(caches[0].Clearings);
     }
 
+    [Fact]
+    public void R20_9_An_instance_that_has_no_free_thread_when_the_others_return_keeps_the_bound()
+    {
+        var caches = Form(3);
+        var reader = caches[0];
+        Lose(reader);
+
+        // The messenger has given up the others by then, and its thread has ended for lack of work.
+        Cluster.Run(100);
+        reader.Process.Scheduler.LacksThreads = true;
+        Cluster.Network.Heal();
+        Cluster.Within(30, () => reader.Snapshot.Members.Count == 2);
+        Cluster.Run(1);
+        Fill(reader);
+        caches[1].Memory.Remove(Price);
+        Cluster.Run(Options.MaxStaleTime.TotalSeconds);
+
+        Assert.False(reader.Has(Price));
+    }
+
     [Theory]
     [InlineData(40)]
     [InlineData(200)]

@@ -46,7 +46,7 @@ internal sealed class NodeSubscription : ISwimSubscription
     {
         get
         {
-            using var scope = _messenger.Driver.Enter();
+            using var scope = _messenger.Driver.EnterUpToDate();
             return scope.Messenger.Subscriptions.UnconfirmedTime(_subscriber);
         }
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
@@ -14,6 +15,7 @@ internal sealed class MessengerDriver : IMessengerEffects
 #pragma warning restore CA1001
 {
     private readonly Lock _lock = new();
+    private readonly ConcurrentQueue<Action<Messenger>> _posted = new();
     private readonly Messenger _messenger;
     private readonly ISerialQueue _queue;
     private readonly DriverTimer _timer;
@@ -74,8 +76,34 @@ internal sealed class MessengerDriver : IMessengerEffects
         return new LockScope(this);
     }
 
+    /// <summary>
+    /// R20.9: as <see cref="Enter"/>, but the messenger first does what has been posted. The queue may be late or lack a thread, and the
+    /// messenger would then not know a publisher that the caller already sees as a member.
+    /// </summary>
+    public LockScope EnterUpToDate()
+    {
+        // A listener of a metric can call from within the messenger, whose state is half changed at that moment.
+        var due = _lock.IsHeldByCurrentThread ? 0 : _posted.Count;
+        var scope = Enter();
+
+        for (var count = 0; count < due; count++)
+        {
+            RunOldestPosted();
+        }
+
+        return scope;
+    }
+
     /// <summary>Has the messenger do something soon, in the order of the calls. It never waits for the lock.</summary>
-    public void Post(Action<Messenger> action) => _queue.Post(() => Run(action));
+    public void Post(Action<Messenger> action)
+    {
+        _posted.Enqueue(action);
+        _queue.Post(() =>
+        {
+            using var scope = Enter();
+            RunOldestPosted();
+        });
+    }
 
     /// <summary>Has the messenger do something now, for a thread that must not get an exception.</summary>
     public void Run(Action<Messenger> action)
@@ -143,6 +171,14 @@ internal sealed class MessengerDriver : IMessengerEffects
         if (!scope.Messenger.IsClosed)
         {
             RunGuarded(messenger => messenger.Tick());
+        }
+    }
+
+    private void RunOldestPosted()
+    {
+        if (_posted.TryDequeue(out var action))
+        {
+            RunGuarded(action);
         }
     }
 
