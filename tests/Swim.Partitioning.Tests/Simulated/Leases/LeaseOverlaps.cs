@@ -103,7 +103,14 @@ internal sealed class LeaseOverlaps(FaultRun run)
                 firewall.Until
             )
             .Count() == 1
-        && firewall.From > SettleSeconds;
+        && firewall.From > SettleSeconds
+        && !LooksEndedToWitness(firewall);
+
+    /// <summary>R24.6: the member behind a firewall takes another for ended if that one cannot renew its row.</summary>
+    private bool LooksEndedToWitness(InjectedFault firewall) =>
+        Timeline
+            .During(Harm.DatabaseOutage, firewall.From, firewall.Until)
+            .Any(one => one.Victims.Except(firewall.Victims).Any());
 
     /// <summary>Whether instances have started during a network fault, and have then found enough others to begin a lease.</summary>
     private bool HaveStartedApart(VirtualProcess[] holders, double from, double to)

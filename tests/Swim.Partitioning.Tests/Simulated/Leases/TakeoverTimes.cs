@@ -190,16 +190,9 @@ internal sealed class TakeoverTimes(FaultRun run)
             .FindAll(one =>
                 one.StartedAt < silentSince - 3 || silentSince < run.Fleet.FormedAt + SettleSeconds
             );
-
-        // An instance that was taken for ended, or was silent for two minutes, has lost its vote.
+        var earlier = Timeline.During(Harm.Silence, silentSince - 3, silentSince).ToList();
         voters.RemoveAll(voter =>
-            !silent.Contains(voter)
-            && Timeline
-                .During(Harm.Silence, silentSince - 3, silentSince)
-                .Any(one =>
-                    one.Victims.Contains(voter)
-                    && (one.Harm.HasFlag(Harm.ForgedEnd) || one.Seconds > PartitionSeconds)
-                )
+            !silent.Contains(voter) && earlier.Exists(one => TakesVote(one, voter, first))
         );
         var remaining = voters.FindAll(one => one.IsRunning && !one.IsStopping);
         var isTie = remaining.Count == silent.Count;
@@ -244,6 +237,15 @@ internal sealed class TakeoverTimes(FaultRun run)
         return 2 * silent.Count < voters.Count
             ? run.Excuses(Exemptions.StopBeforeReplacement, applies: true)
             : hasLostVote || !(isTie && run.Scenario.HasWitness);
+    }
+
+    /// <summary>R22.3, R22.5: a holder continues without a voter that it has taken for ended, or has not heard for two minutes.</summary>
+    private static bool TakesVote(InjectedFault fault, VirtualProcess voter, VirtualProcess holder)
+    {
+        var isHit = fault.Victims.Contains(voter);
+        var areApart = isHit || fault.Victims.Contains(holder) || fault.Kind == LinkFaults.Blackout;
+        return (isHit && fault.Harm.HasFlag(Harm.ForgedEnd))
+            || (areApart && fault.Seconds > PartitionSeconds);
     }
 
     /// <summary>R22.2: the remaining voters cannot tell whether a majority has replaced them, and has stopped only afterwards.</summary>
