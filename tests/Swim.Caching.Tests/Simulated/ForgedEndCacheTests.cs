@@ -49,6 +49,40 @@ public sealed class ForgedEndCacheTests : CacheTest
         Assert.True(IsTrusting(newcomer));
     }
 
+    [Fact]
+    public void R25_3_The_removal_of_a_process_that_has_left_holds_at_an_instance_that_missed_the_leave()
+    {
+        var all = Form(2, Strict);
+        var (stopped, unaware) = (all[0], all[1]);
+        var process = stopped.Process.Identity;
+
+        // The process refutes this outage, which raises its incarnation.
+        Cluster.Split(stopped.Machine);
+        Read(20);
+        Cluster.Network.Heal();
+        Read(30);
+
+        // The two newcomers spend the gossip of the leave on each other.
+        var newcomers = new[]
+        {
+            Cluster.Add(Strict, stopped.Machine),
+            Cluster.Add(Strict, stopped.Machine, unaware.Machine),
+        };
+        Cluster.Split(unaware.Machine);
+        Array.ForEach(newcomers, one => one.Start());
+        Read(20);
+        stopped.Stop();
+        Read(90);
+        Cluster.Network.Heal();
+        Read(30);
+        Assert.Equal(Standing.Silent, unaware.Snapshot.StandingOf(process));
+        Assert.False(IsTrusting(unaware));
+
+        newcomers[0].Remove(process);
+        Read(5);
+        Assert.True(IsTrusting(unaware));
+    }
+
     [Theory]
     [InlineData(true, 25)]
     [InlineData(false, 8)]

@@ -85,7 +85,9 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     {
         if (!MemberRemovals.CoverProcess(member.Snapshot, process))
         {
-            Publish(new MemberRemoval(process, Incarnation: 0));
+            // A member that has missed the leave holds the process Down, and may know any of its incarnations.
+            var hasLeft = member.Snapshot.StandingOf(process) == Standing.Left;
+            Publish(new MemberRemoval(process, hasLeft ? ushort.MaxValue : (ushort)0));
         }
     }
 
