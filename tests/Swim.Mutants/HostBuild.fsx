@@ -44,23 +44,27 @@ let sourceFiles (library: string) : string[] =
 let projectName (library: string) : string =
     if library = "Swim.Core" then $"{library}.fsproj" else $"{library}.csproj"
 
-/// The libraries that have a chosen mutant, each with a suite that uses it. Only these suites must have been built.
+let builtFolder (library: string) : string = $"{root}/tests/{library}.Tests/bin/Debug/net10.0"
+
+/// A built suite that has the library and the oldest packages. Other suites may bring newer packages, and a library that is compiled
+/// against those does not load in the remaining suites.
+let tryFindPlainSuite (library: string) : string option =
+    [ "Swim.Host"; "Swim.Features" ]
+    |> List.tryFind (fun suite -> File.Exists $"{builtFolder suite}/{library}.dll")
+
+/// The libraries that have a chosen mutant, each with the suite against which it is compiled.
 let mutatedLibraries: Map<string, string> =
     Map
         [
             for library in libraries do
                 let names = sourceFiles library |> Array.map Path.GetFileNameWithoutExtension
 
-                // The last suite wins. Any other than these may bring newer packages, which these could not load.
-                for trial in
-                    trials
-                    |> List.sortBy (fun trial ->
-                        trial.Suite = "Swim.Host", trial.Suite = "Swim.Features", trial.Suite = library) do
+                // The last entry wins, so the library's own suite is preferred.
+                for trial in trials |> List.sortBy (fun trial -> trial.Suite = library) do
                     if Array.contains trial.Mutant.File names then
-                        library, trial.Suite
+                        library, defaultArg (tryFindPlainSuite library) trial.Suite
         ]
 
-let builtFolder (library: string) : string = $"{root}/tests/{library}.Tests/bin/Debug/net10.0"
 let copyFolder (library: string) : string = $"{room}/{library}.Tests/Debug/net10.0"
 
 /// Leaves a file alone if it has this text already, so that the next run need not compile it again.
