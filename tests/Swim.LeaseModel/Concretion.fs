@@ -274,6 +274,7 @@ type internal Concretion(transition: Value) =
                         ids view?instances |> Array.sortBy (fun other -> other <> numberOf view?oldest)
                     SilentCandidates = ids view?silentCandidates
                 }
+            Rows = { OutOfReach = ids view?outOfReach; IsAdmitted = true; Marking = [||] }
             Surroundings =
                 {
                     Self = numberOf view?me
@@ -286,7 +287,6 @@ type internal Concretion(transition: Value) =
                     HasOlderStranger = false
                     OpenWitnessVote = idOrNone view?openWitnessVote
                     WonWitnessVotes = ids view?wonWitnessVotes
-                    OutOfReach = ids view?outOfReach
                     IsWitnessUndecided = isTrue view?isWitnessUndecided
                     UnmetSeeds = if isTrue view?hasUnmetSeeds then [| 0L |] else [||]
                     FactsOf = Func<int64, Facts> factsOf

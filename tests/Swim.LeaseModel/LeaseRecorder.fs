@@ -120,7 +120,7 @@ module private Inputs =
                 "instances", ids scale input.Census.Instances
                 "oldest", Array.tryHead input.Census.Instances |> idOrNone scale
                 "silentCandidates", ids scale input.Census.SilentCandidates
-                "outOfReach", ids scale around.OutOfReach
+                "outOfReach", ids scale input.Rows.OutOfReach
                 "isWitnessUndecided", Flag around.IsWitnessUndecided
                 "hasUnmetSeeds", Flag(around.UnmetSeeds.Length > 0)
                 "openWitnessVote", witnessVote around.OpenWitnessVote
@@ -229,7 +229,7 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
         [
             input.Candidates
             input.Surroundings.Strangers
-            input.Surroundings.OutOfReach
+            input.Rows.OutOfReach
             input.Census.Instances
             input.Census.SilentCandidates
         ]

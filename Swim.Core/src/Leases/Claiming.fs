@@ -169,6 +169,24 @@ let private beginClaim (step: LeaseContext<'Id>) (founding: Founding<'Id> option
     step.Role <- Role.Claiming claim
     judgeClaim step claim
 
+/// R24.7: no claim begins before the marks at the witness allow it.
+let private claimIfAdmitted (step: LeaseContext<'Id>) (founding: Founding<'Id> option) (asked: 'Id[]) : unit =
+    let refuse (why: Verdict<'Id>) : unit =
+        step.Emit LeaseEffect.AskWhoRuns
+        step.State <- { step.State with Refusal = Some why }
+
+    if step.Rows.IsAdmitted then
+        step.State <-
+            { step.State with
+                Refusal = step.State.Refusal |> Option.filter (_.IsAwaitsWitness >> not)
+            }
+
+        beginClaim step founding asked
+    elif step.Rows.Marking.Length > 0 && step.HasLasted(step.Pace.FreeSince, 3L * PollPeriod) then
+        refuse (Verdict.VotersCutOff(List.ofArray step.Rows.Marking))
+    else
+        refuse Verdict.AwaitsWitness
+
 let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'Id> option =
     let isFirst = needsFirstElectorate step
 
@@ -225,10 +243,10 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     elif revived.Length > 0 then
         step.State <- { step.State with Refusal = Some(Verdict.VotersCutOff(List.ofArray revived)) }
     elif mayClaim step.State.WonWitnessVotes step poll then
-        beginClaim step None (Voting.addressees step)
+        claimIfAdmitted step None (Voting.addressees step)
     else
         match Founder.after step poll with
-        | Some _ as founding -> beginClaim step founding (Array.filter (hasGranted poll) poll.Asked)
+        | Some _ as founding -> claimIfAdmitted step founding (Array.filter (hasGranted poll) poll.Asked)
         | None ->
             step.AskForWitnessVotes(fun wonWitnessVotes -> mayClaim wonWitnessVotes step poll)
             let refusal = whyRefused step poll
@@ -265,7 +283,10 @@ let private pollIfDue (step: LeaseContext<'Id>) : unit =
         step.Pace <- { step.Pace with PollAt = AwakeTime.Min(step.Pace.PollAt, settledAt) }
     | _ -> ()
 
-    if step.Now.IsBefore step.Pace.PollAt then
+    let isAdmittedAtLast =
+        step.Rows.IsAdmitted && step.State.Refusal |> Option.exists _.IsAwaitsWitness
+
+    if step.Now.IsBefore step.Pace.PollAt && not isAdmittedAtLast then
         step.WakeAt step.Pace.PollAt
     elif not step.MayPoll then
         step.Emit LeaseEffect.WantsToPoll

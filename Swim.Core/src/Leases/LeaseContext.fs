@@ -21,6 +21,7 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
     member _.Times: LeaseTimes = input.Times
     member _.Candidates: 'Id[] = input.Candidates
     member _.Census: Census<'Id> = input.Census
+    member _.Rows: Rows<'Id> = input.Rows
     member _.Surroundings: Surroundings<'Id> = input.Surroundings
     member _.MayPoll: bool = input.MayPoll
     member _.Self: 'Id = input.Surroundings.Self

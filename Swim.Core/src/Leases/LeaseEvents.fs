@@ -67,8 +67,6 @@ type internal Surroundings<'Id> =
         /// R24.2: this member's vote that is still undecided. Only a strict member keeps it while its witness fails.
         OpenWitnessVote: int64 option
         WonWitnessVotes: int64[]
-        /// R24.3: the processes that renew their rows although they are not active or lack metadata, and that may belong to this service.
-        OutOfReach: 'Id[]
         /// R24.3: whether the member has a witness that has not failed, and has not yet shown which rows are renewed.
         IsWitnessUndecided: bool
         /// R22.8: the seeds at which an instance may be running that this member has never met.
@@ -84,6 +82,19 @@ type internal Census<'Id> =
         Instances: 'Id[]
         /// The silent members that had the job when they were last heard.
         SilentCandidates: 'Id[]
+    }
+
+/// R24.3, R24.7: what the rows of the witness say about one lease.
+[<Struct; NoEquality; NoComparison>]
+type internal Rows<'Id> =
+    {
+        /// The processes that renew their rows although they are not active or lack metadata, and that may belong to this service and
+        /// want this lease.
+        OutOfReach: 'Id[]
+        /// Whether the marks allow a claim. They always do without a witness, and while it fails.
+        IsAdmitted: bool
+        /// The processes whose marks forbid it.
+        Marking: 'Id[]
     }
 
 /// R22.11: a member has granted the renewal that it granted last once more.
@@ -112,6 +123,7 @@ type internal LeaseInput<'Id> =
         /// The active members that have the job and match its filter, the oldest first.
         Candidates: 'Id[]
         Census: Census<'Id>
+        Rows: Rows<'Id>
         Surroundings: Surroundings<'Id>
         /// R22.11: false while the transport has too many requests of other leases.
         MayPoll: bool

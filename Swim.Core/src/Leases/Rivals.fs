@@ -60,7 +60,7 @@ let shownByWitness (step: LeaseContext<'Id>) : 'Id[] =
         else
             step.Is(Facts.MayBeHeir, other)
 
-    step.Surroundings.OutOfReach
+    step.Rows.OutOfReach
     |> Array.filter (fun other -> step.Is(Facts.Older, other) || mayHaveLease other)
 
 /// R24.3: whether the witness has been read, or cannot be, and shows no rival.
@@ -78,7 +78,7 @@ let revived (step: LeaseContext<'Id>) : 'Id[] =
         let running =
             counted
             |> Array.filter (fun voter ->
-                step.Is(Facts.Refuted, voter) || Array.contains voter step.Surroundings.OutOfReach)
+                step.Is(Facts.Refuted, voter) || Array.contains voter step.Rows.OutOfReach)
 
         if 2 * running.Length >= counted.Length then running else [||]
     else

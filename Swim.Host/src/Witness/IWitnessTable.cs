@@ -4,7 +4,13 @@ namespace Swim.Host;
 /// <param name="Member">Its identity, which is the key of the row.</param>
 /// <param name="Renewals">One more than the last renewal that the database has acknowledged.</param>
 /// <param name="Removals">How many removals its caches have made.</param>
-internal readonly record struct WitnessRow(NodeIdentity Member, long Renewals, long Removals);
+/// <param name="Marks">R24.7: the leases that it has marked; null in a row of a release without marks.</param>
+internal readonly record struct WitnessRow(
+    NodeIdentity Member,
+    long Renewals,
+    long Removals,
+    WitnessMarks? Marks
+);
 
 /// <summary>
 /// The table of the witness, for one member. Each write is one conditional statement, and none depends on the clock of the database. The

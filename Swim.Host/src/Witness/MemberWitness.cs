@@ -15,13 +15,20 @@ internal sealed record WitnessVotes(long? Open, long[] Won, bool HasFailed);
 /// <param name="QuietUntil">It has made none from then until this time; null if that is not known yet.</param>
 /// <param name="StillFor">How long the reads have shown it unchanged.</param>
 /// <param name="KnownFor">How long ago a read first showed it.</param>
+/// <param name="Marks">R24.7: the marks that the last read has shown; null if the process is of a release without marks.</param>
 internal sealed record WatchedRow(
     bool IsRenewed,
     long ChangedAt,
     long? QuietUntil,
     TimeSpan StillFor,
-    TimeSpan KnownFor
+    TimeSpan KnownFor,
+    WitnessMarks? Marks
 );
+
+/// <summary>The rows of the other processes after one read.</summary>
+/// <param name="Rows">What the reads have shown of each process.</param>
+/// <param name="AfterVersion">R24.7: the version of this member's marks that was stored before the read began.</param>
+internal sealed record WitnessRead(IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows, long AfterVersion);
 
 /// <summary>
 /// The witness of a member, as leases and caches see it. Any thread may use it, and no call waits. A member without a witness has one too,
@@ -33,11 +40,13 @@ internal sealed class MemberWitness
 
     private volatile ExtensionDriver<WitnessKeeper>? _keeper;
     private volatile WitnessVotes _votes = new(null, [], HasFailed: false);
-    private volatile IReadOnlyDictionary<NodeIdentity, WatchedRow>? _lastRead;
+    private volatile WitnessRead? _lastRead;
+    private volatile OwnMarks _marks = new(WitnessMarks.None, Version: 0);
     private volatile bool _hasCache;
     private long _removals;
+    private long _storedVersion;
 
-    /// <summary>Is raised when the votes or the rows change. That happens under the lock of the witness, so a handler must only post.</summary>
+    /// <summary>Is raised when the votes, the rows or the stored marks change. That happens under the lock of the witness, so a handler must only post.</summary>
     public event Action? Changed;
 
     public bool IsPresent => _keeper is not null;
@@ -47,12 +56,17 @@ internal sealed class MemberWitness
     /// <summary>Whether the member has a witness, and can use it.</summary>
     public bool Works => _votes is { Open: not null, HasFailed: false };
 
-    /// <summary>The rows of the other processes; null unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
-    public IReadOnlyDictionary<NodeIdentity, WatchedRow>? LastRead => _lastRead;
+    /// <summary>Null unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
+    public WitnessRead? LastRead => _lastRead;
 
     /// <summary>The rows of the last read, or none.</summary>
     public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows =>
-        _lastRead ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
+        _lastRead?.Rows ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
+
+    public OwnMarks Marks => _marks;
+
+    /// <summary>The version of the marks that the database has acknowledged last.</summary>
+    public long StoredVersion => Volatile.Read(ref _storedVersion);
 
     public bool HasCache => _hasCache;
 
@@ -93,6 +107,13 @@ internal sealed class MemberWitness
     /// <summary>A cache of this member has removed an entry.</summary>
     public void CountRemoval() => Interlocked.Increment(ref _removals);
 
+    /// <summary>R24.7: has these marks written with an early renewal.</summary>
+    public void Store(OwnMarks marks)
+    {
+        _marks = marks;
+        Post(keeper => keeper.RenewEarly());
+    }
+
     /// <summary>Has the rows read for the next few seconds.</summary>
     public void Watch() => Post(keeper => keeper.Watch());
 
@@ -102,10 +123,11 @@ internal sealed class MemberWitness
     /// <summary>Has the witness asked for a vote. The caller repeats this while it needs the vote.</summary>
     public void AskForVote(NodeIdentity owner, long vote) => Post(keeper => keeper.AskForVote(owner, vote));
 
-    public void Publish(WitnessVotes votes, IReadOnlyDictionary<NodeIdentity, WatchedRow>? lastRead)
+    public void Publish(WitnessVotes votes, WitnessRead? lastRead, long storedVersion)
     {
-        if (votes != _votes || lastRead != _lastRead)
+        if (votes != _votes || lastRead != _lastRead || storedVersion != _storedVersion)
         {
+            Volatile.Write(ref _storedVersion, storedVersion);
             _votes = votes == _votes ? _votes : votes;
             _lastRead = lastRead;
             Changed?.Invoke();

@@ -152,7 +152,7 @@ internal sealed class ProcessEnds(IMemberContext member)
     private bool SeemsEnded(NodeIdentity process) =>
         !_witness.Works
         || (
-            _witness.LastRead is { } rows
+            _witness.LastRead is { Rows: var rows }
             && !(rows.GetValueOrDefault(process)?.StillFor < StillTime)
             && !IsRunning(process)
         );

@@ -38,7 +38,8 @@ internal sealed class WatchedRows(TimeProvider clock)
                 one.Value.ChangedAt,
                 one.Value.QuietUntil,
                 clock.GetElapsedTime(one.Value.StillSince, beganAt),
-                clock.GetElapsedTime(one.Value.FirstSeenAt, beganAt)
+                clock.GetElapsedTime(one.Value.FirstSeenAt, beganAt),
+                one.Value.Row.Marks
             )
         );
     }

@@ -50,6 +50,10 @@ internal sealed class WitnessKeeper(
     // The vote that leases may use. It stays while the row's is unknown, because each change makes all leases change their voters.
     private long? _offered;
     private long _renewals;
+
+    // R24.7: the version of the marks in the last acknowledged renewal, and what it was when the last read began.
+    private long _storedVersion;
+    private long _versionAtRead;
     private Moment? _renewedAt;
     private double? _statementSeconds;
     private long? _failsAt;
@@ -97,6 +101,12 @@ internal sealed class WitnessKeeper(
     {
         _ended.Add(process);
         WatchFor(EndedRows.CloseWatchTime);
+        Proceed();
+    }
+
+    public void RenewEarly()
+    {
+        _renewAt = Math.Min(_renewAt, Now.Ticks);
         Proceed();
     }
 
@@ -218,13 +228,14 @@ internal sealed class WitnessKeeper(
         else if (_vote is { } vote)
         {
             var sentAt = Now;
-            var row = new WitnessRow(self, _renewals + 1, witness.Removals);
-            Run(table.RenewAsync(row, vote, Now.TimeOfDay), isRenewed => Renewed(isRenewed, sentAt));
+            var (marks, version) = witness.Marks;
+            var row = new WitnessRow(self, _renewals + 1, witness.Removals, marks);
+            Run(table.RenewAsync(row, vote, Now.TimeOfDay), isRenewed => Renewed(isRenewed, sentAt, version));
         }
         else
         {
             _registered = self;
-            var row = new WitnessRow(self, _renewals, witness.Removals);
+            var row = new WitnessRow(self, _renewals, witness.Removals, witness.Marks.Marks);
             var first = NewVote(self, Now.TimeOfDay);
             Run(
                 table.RegisterAsync(Cluster, row, first, Now.TimeOfDay),
@@ -244,7 +255,7 @@ internal sealed class WitnessKeeper(
         }
     }
 
-    private void Renewed(bool isRenewed, Moment sentAt)
+    private void Renewed(bool isRenewed, Moment sentAt, long version)
     {
         // The vote has been decided, or the row was deleted. Registering again finds out which.
         if (!isRenewed)
@@ -254,8 +265,11 @@ internal sealed class WitnessKeeper(
             return;
         }
 
+        // A lease that has set a mark waits for the first read after it.
+        _readAt = version == _storedVersion ? _readAt : Math.Min(_readAt, Now.Ticks);
+        _storedVersion = version;
         _renewals++;
-        _renewAt = sentAt.Ticks + RenewPeriod.Ticks;
+        _renewAt = version == witness.Marks.Version ? sentAt.Ticks + RenewPeriod.Ticks : Now.Ticks;
         _renewedAt = Now;
         _statementSeconds = TimeSpan.FromTicks(Now.Ticks - sentAt.Ticks).TotalSeconds;
         _failsAt = Now.Ticks - sentAt.Ticks <= MaxRenewalTime ? null : _failsAt;
@@ -279,6 +293,7 @@ internal sealed class WitnessKeeper(
             }
 
             _staleAt = null;
+            _versionAtRead = _storedVersion;
             _rows.Take(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp());
 
             if (_ended.Take(rows, IsSettled))
@@ -331,7 +346,8 @@ internal sealed class WitnessKeeper(
             Log.SeatWon(logger);
         }
 
-        witness.Publish(new WitnessVotes(_offered, _requests.Won, hasFailed), _rows.Conclusions);
+        var read = _rows.Conclusions is { } rows ? new WitnessRead(rows, _versionAtRead) : null;
+        witness.Publish(new WitnessVotes(_offered, _requests.Won, hasFailed), read, _storedVersion);
 
         if (hasFailed == (_trouble is null))
         {

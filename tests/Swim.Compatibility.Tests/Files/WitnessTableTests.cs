@@ -34,6 +34,8 @@ public sealed class WitnessTableTests : IDisposable
             rows.Select(row => $"{row.Member} {row.Renewals} {row.Removals}").Order()
         );
 
+        Assert.All(rows, row => Assert.Null(row.Marks));
+
         var owner = rows[0].Member;
         var vote = await table
             .RegisterAsync("orders", rows[0], 1, DateTimeOffset.UtcNow)
@@ -60,7 +62,18 @@ public sealed class WitnessTableTests : IDisposable
         var member = await RenewOnceAsync();
 
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        Assert.Equal(released, await SelectAsync($"SELECT * FROM {Table} WHERE member_id <> '{member}'"));
+        Assert.Equal(
+            released,
+            await SelectAsync(
+                $"SELECT * FROM {Table} WHERE member_id NOT IN ('{member}', 'swim:marks/{member}')"
+            )
+        );
+        Assert.Equal(
+            [$"swim:marks/1c168adb00d208e4 0 {new string('A', 86)}== 0"],
+            await SelectAsync(
+                $"SELECT cluster_name, seat, winner, requests FROM {Table} WHERE member_id = 'swim:marks/{member}'"
+            )
+        );
         Assert.Equal(
             ["3"],
             await SelectAsync(

@@ -17,6 +17,9 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
     /// <summary>The machines that cannot reach it.</summary>
     public HashSet<VirtualMachine> Unreached { get; } = [];
 
+    /// <summary>The machines whose rows have no marks, like those of earlier releases.</summary>
+    public HashSet<VirtualMachine> WithoutMarks { get; } = [];
+
     /// <summary>The longest time of a statement, and of its reply.</summary>
     public double Seconds { get; set; } = 0.002;
 
@@ -139,7 +142,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
             {
                 if (Find(row.Member) is null)
                 {
-                    database.Write(row.Member, new Row(cluster, row, vote, null));
+                    database.Write(row.Member, new Row(cluster, AsStored(row), vote, null));
                 }
 
                 return Find(row.Member)!.Vote;
@@ -150,7 +153,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
                 Find(row.Member) is { } old
                 && old.Vote == vote
                 && old.Counts.Renewals <= row.Renewals
-                && database.Write(row.Member, old with { Counts = row })
+                && database.Write(row.Member, old with { Counts = AsStored(row) })
             );
 
         public Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
@@ -179,6 +182,9 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
         public Task<bool> DeleteAsync(NodeIdentity member) =>
             Run(() => Find(member) is not null && database.Write(member, null));
+
+        private WitnessRow AsStored(WitnessRow row) =>
+            database.WithoutMarks.Contains(process.Machine) ? row with { Marks = null } : row;
 
         private Row? Find(NodeIdentity member) => database._rows.GetValueOrDefault(member);
 

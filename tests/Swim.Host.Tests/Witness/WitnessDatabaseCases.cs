@@ -24,7 +24,9 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
             .Select(number => (Table: Connect(), Member: MemberAt(number)))
             .ToList();
         await Task.WhenAll(
-                askers.Select(one => one.Table.RegisterAsync(Cluster, new(one.Member, 0, 0), 100, Now))
+                askers.Select(one =>
+                    one.Table.RegisterAsync(Cluster, new(one.Member, 0, 0, WitnessMarks.None), 100, Now)
+                )
             )
             .Within("all register");
 
@@ -53,7 +55,9 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         const long Vote = long.MaxValue / 2;
         Assert.Equal(
             Vote,
-            await table.RegisterAsync(Cluster, new(own, 0, 0), Vote, Now).Within("it registers")
+            await table
+                .RegisterAsync(Cluster, new(own, 0, 0, WitnessMarks.None), Vote, Now)
+                .Within("it registers")
         );
         Assert.True(await RenewAsync(2, Vote));
         Assert.False(await RenewAsync(1, Vote));
@@ -62,16 +66,49 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         Assert.False(await RenewAsync(3, Vote));
         Assert.Equal(
             Vote + 1,
-            await table.RegisterAsync(Cluster, new(own, 0, 0), 1, Now).Within("it registers again")
+            await table
+                .RegisterAsync(Cluster, new(own, 0, 0, WitnessMarks.None), 1, Now)
+                .Within("it registers again")
         );
-        Assert.Equal([new(own, 2, 7)], await table.ReadAsync(Cluster).Within("it reads"));
+        Assert.Equal([new(own, 2, 7, WitnessMarks.None)], await table.ReadAsync(Cluster).Within("it reads"));
         Assert.Empty(await table.ReadAsync("another").Within("it reads"));
 
         Assert.True(await table.DeleteAsync(own).Within("it deletes"));
         Assert.False(await table.TakeVoteAsync(own, Vote + 1, own).Within("it asks"));
 
         Task<bool> RenewAsync(long renewals, long vote) =>
-            table.RenewAsync(new(own, renewals, 7), vote, Now.AddSeconds(renewals)).Within("it renews");
+            table
+                .RenewAsync(new(own, renewals, 7, WitnessMarks.None), vote, Now.AddSeconds(renewals))
+                .Within("it renews");
+    }
+
+    [Fact]
+    public async Task R24_7_Marks_change_with_a_renewal_and_outlast_a_vote_and_the_loss_of_their_row()
+    {
+        var table = Connect();
+        var cluster = new string('n', 80);
+        var own = MemberAt(1);
+        var marks = WitnessMarks.Of(ulong.MaxValue).With(WitnessMarks.Of(12345));
+        await RegisterAgainAsync(WitnessMarks.None);
+        Assert.True(await RenewAsync(1, vote: 1));
+        Assert.True(await table.TakeVoteAsync(own, 1, MemberAt(2)).Within("another asks"));
+        Assert.True(await RenewAsync(2, vote: 2));
+        Assert.True(await table.TakeVoteAsync(own, 1, MemberAt(2)).Within("the winner asks again"));
+        Assert.Equal([new(own, 2, 0, marks)], await table.ReadAsync(cluster).Within("it reads"));
+
+        Execute($"DELETE FROM {Table} WHERE member_id LIKE 'swim:marks/%'");
+        Assert.Null(Assert.Single(await table.ReadAsync(cluster).Within("it reads")).Marks);
+        Assert.False(await RenewAsync(3, vote: 2));
+        Assert.Equal(2, await RegisterAgainAsync(marks));
+        Assert.Equal(marks, Assert.Single(await table.ReadAsync(cluster).Within("it reads")).Marks);
+
+        Task<long> RegisterAgainAsync(WitnessMarks first) =>
+            table.RegisterAsync(cluster, new(own, 0, 0, first), 1, Now).Within("it registers");
+
+        Task<bool> RenewAsync(long renewals, long vote) =>
+            table
+                .RenewAsync(new(own, renewals, 0, marks), vote, Now.AddSeconds(renewals))
+                .Within("it renews");
     }
 
     [Fact]
@@ -84,7 +121,12 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         foreach (var (number, minutes) in new[] { (1, 0), (2, 2), (3, 61) })
         {
             await table
-                .RegisterAsync(Cluster, new(MemberAt(number), 0, 0), 1, Now.AddMinutes(minutes))
+                .RegisterAsync(
+                    Cluster,
+                    new(MemberAt(number), 0, 0, WitnessMarks.None),
+                    1,
+                    Now.AddMinutes(minutes)
+                )
                 .Within("it registers");
         }
 
@@ -180,11 +222,13 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         await using var returned = await poolOfOne.OpenConnectionAsync(Deadline.Token);
 
         Task<bool> RenewAsync() =>
-            table.RenewAsync(new(MemberAt(1), ++renewals, 0), 1, Now).Within("it renews");
+            table.RenewAsync(new(MemberAt(1), ++renewals, 0, WitnessMarks.None), 1, Now).Within("it renews");
     }
 
     private protected static Task<long> RegisterAsync(WitnessDatabase table) =>
-        table.RegisterAsync(Cluster, new(MemberAt(1), 0, 0), 1, Now).Within("it registers");
+        table
+            .RegisterAsync(Cluster, new(MemberAt(1), 0, 0, WitnessMarks.None), 1, Now)
+            .Within("it registers");
 
     private protected static NodeIdentity MemberAt(int number) =>
         new(new(IPAddress.Loopback, 7946), (ulong)number);

@@ -1,15 +1,22 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using System.Security.Cryptography;
+using System.Text;
 
 namespace Swim.Host;
 
 /// <summary>
 /// The table of the witness in a real database. It has a thread and a connection of its own and calls the driver synchronously, because the
 /// row must be renewed while the application has used up its thread pool or its connections. The SQL is the same for all databases.
+/// <para>
+/// R24.7: the marks of a process are in a second row, because the table has no free column and the application may not be allowed to add one.
+/// That row has another cluster name, so earlier releases never read it. One statement renews both rows.
+/// </para>
 /// </summary>
 internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 {
     private const int TimeoutSeconds = 3;
+    private const string MarksPrefix = "swim:marks/";
 
     private static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
@@ -44,30 +51,44 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     public Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now) =>
         Begin(() =>
         {
-            if (FindVote(row.Member) is { } present)
+            // The marks come first, because a row without them would pass for that of an earlier release.
+            if (FindVote(MarksIdOf(row.Member)) is null)
+            {
+                Insert(MarksIdOf(row.Member), MarksNameOf(cluster), seat: 0, winner: TextOf(row.Marks));
+            }
+
+            if (FindVote($"{row.Member}") is { } present)
             {
                 return present;
             }
 
-            Execute(
-                $"INSERT INTO {Name} (member_id, cluster_name, renewals, removals, renewed_at, seat, winner, requests) "
-                    + "VALUES (@member, @cluster, @renewals, @removals, @now, @seat, '', 0)",
-                [.. ValuesOf(row, vote, now), ("@cluster", cluster)]
-            );
+            Insert($"{row.Member}", cluster, vote, winner: "");
             Execute(
                 $"DELETE FROM {Name} WHERE renewed_at < @limit",
                 ("@limit", (now - Retention).ToUnixTimeMilliseconds())
             );
             return vote;
+
+            void Insert(string id, string name, long seat, string winner) =>
+                Execute(
+                    $"INSERT INTO {Name} (member_id, cluster_name, renewals, removals, renewed_at, seat, winner, requests) "
+                        + "VALUES (@member, @cluster, @renewals, @removals, @now, @seat, @winner, 0)",
+                    [.. ValuesOf(id, row, seat, now), ("@cluster", name), ("@winner", winner)]
+                );
         });
 
     public Task<bool> RenewAsync(WitnessRow row, long vote, DateTimeOffset now) =>
         Begin(() =>
             Change(
-                $"UPDATE {Name} SET renewals = @renewals, removals = @removals, renewed_at = @now "
-                    + "WHERE member_id = @member AND seat = @seat AND renewals <= @renewals",
-                ValuesOf(row, vote, now)
-            )
+                $"UPDATE {Name} SET renewals = @renewals, removals = @removals, renewed_at = @now, "
+                    + "winner = CASE WHEN member_id = @second THEN @marks ELSE winner END "
+                    + "WHERE member_id IN (@member, @second) AND (member_id = @second OR seat = @seat) AND renewals <= @renewals",
+                [
+                    .. ValuesOf($"{row.Member}", row, vote, now),
+                    ("@second", MarksIdOf(row.Member)),
+                    ("@marks", TextOf(row.Marks)),
+                ]
+            ) == 2
         );
 
     /// <summary>It counts the requests, because some drivers of MySQL report only the rows that have changed.</summary>
@@ -80,36 +101,50 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
                 ("@seat", vote),
                 ("@next", vote + 1),
                 ("@asker", $"{asker}")
-            )
+            ) > 0
         );
 
     public Task<WitnessRow[]> ReadAsync(string cluster) =>
         Begin<WitnessRow[]>(() =>
         {
             using var command = Command(
-                $"SELECT member_id, renewals, removals, cluster_name FROM {Name} WHERE cluster_name = @cluster",
-                ("@cluster", cluster)
+                $"SELECT member_id, renewals, removals, cluster_name, winner FROM {Name} WHERE cluster_name IN (@cluster, @marks)",
+                ("@cluster", cluster),
+                ("@marks", MarksNameOf(cluster))
             );
             using var reader = command.ExecuteReader();
             var rows = new List<WitnessRow>();
+            var marks = new Dictionary<string, WitnessMarks?>();
 
             while (reader.Read())
             {
+                var id = reader.GetString(0);
+
                 // Some databases compare texts without their case.
-                if (
-                    reader.GetString(3) == cluster
-                    && NodeIdentity.TryParse(reader.GetString(0), out var member)
-                )
+                if (reader.GetString(3) == cluster && NodeIdentity.TryParse(id, out var member))
                 {
-                    rows.Add(new WitnessRow(member, reader.GetInt64(1), reader.GetInt64(2)));
+                    rows.Add(new WitnessRow(member, reader.GetInt64(1), reader.GetInt64(2), Marks: null));
+                }
+                else if (id.StartsWith(MarksPrefix, StringComparison.Ordinal))
+                {
+                    marks[id] = WitnessMarks.Parse(reader.GetString(4));
                 }
             }
 
-            return [.. rows];
+            return
+            [
+                .. rows.Select(row => row with { Marks = marks.GetValueOrDefault(MarksIdOf(row.Member)) }),
+            ];
         });
 
     public Task<bool> DeleteAsync(NodeIdentity member) =>
-        Begin(() => Change($"DELETE FROM {Name} WHERE member_id = @member", ("@member", $"{member}")));
+        Begin(() =>
+            Change(
+                $"DELETE FROM {Name} WHERE member_id IN (@member, @second)",
+                ("@member", $"{member}"),
+                ("@second", MarksIdOf(member))
+            ) > 0
+        );
 
     /// <summary>It does not wait for a statement that is under way. The thread closes the connection after that.</summary>
     public void Dispose()
@@ -120,9 +155,17 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         }
     }
 
-    private static (string, object)[] ValuesOf(WitnessRow row, long vote, DateTimeOffset now) =>
+    private static string MarksIdOf(NodeIdentity member) => $"{MarksPrefix}{member}";
+
+    /// <summary>It has a hash of the cluster's name, because that name alone can fill the column.</summary>
+    private static string MarksNameOf(string cluster) =>
+        MarksPrefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)), 0, 8);
+
+    private static string TextOf(WitnessMarks? marks) => $"{marks ?? WitnessMarks.None}";
+
+    private static (string, object)[] ValuesOf(string id, WitnessRow row, long vote, DateTimeOffset now) =>
         [
-            ("@member", $"{row.Member}"),
+            ("@member", id),
             ("@renewals", row.Renewals),
             ("@removals", row.Removals),
             ("@now", now.ToUnixTimeMilliseconds()),
@@ -133,7 +176,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     /// Each driver has its own code for a missing table, so it tries to create the table after any error. That fails too if another instance
     /// has just created it. Only the second read shows whether anything is wrong.
     /// </summary>
-    private long? FindVote(NodeIdentity member)
+    private long? FindVote(string id)
     {
         long? vote = null;
 
@@ -157,7 +200,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         {
             using var command = Command(
                 $"SELECT seat FROM {Name} WHERE member_id = @member",
-                ("@member", $"{member}")
+                ("@member", id)
             );
             vote = (long?)command.ExecuteScalar();
         }
@@ -182,10 +225,10 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         return command.ExecuteNonQuery();
     }
 
-    /// <summary>Returns whether a row has matched.</summary>
-    private bool Change(string sql, params (string, object)[] parameters) =>
+    /// <summary>Returns how many rows have matched.</summary>
+    private int Change(string sql, params (string, object)[] parameters) =>
         Execute(sql, parameters) is >= 0 and var rows
-            ? rows > 0
+            ? rows
             : throw new InvalidOperationException(
                 "The database does not report how many rows a statement has changed, as with SET NOCOUNT ON. Turn that off for this connection."
             );

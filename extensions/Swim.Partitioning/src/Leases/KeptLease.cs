@@ -1,4 +1,5 @@
 using Swim.Core.Leases;
+using Swim.Host;
 
 namespace Swim.Partitioning;
 
@@ -28,19 +29,18 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
 
     public LeaseId Id => Settings.Id;
 
+    /// <inheritdoc cref="LeaseSettings.Mark"/>
+    public WitnessMarks Mark { get; } = settings.Mark;
+
     public LeaseState<NodeIdentity> State => _state;
 
     public LeaseSummary<NodeIdentity> Summary => _summary;
 
     public LeaseStatus Status => _status;
 
-    public NodeIdentity[] Candidates
-    {
-        get => _candidates;
-        set => _candidates = value;
-    }
+    public NodeIdentity[] Candidates => _candidates;
 
-    public Census<NodeIdentity> Census { get; set; } = new([], []);
+    public Census<NodeIdentity> Census { get; private set; } = new([], []);
 
     /// <summary>The jobs that have a <see cref="Lease"/> for it.</summary>
     public int Users { get; set; }
@@ -60,6 +60,15 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     public long NextReport() => ++_reports;
 
     public void RaiseFounded(Founding<NodeIdentity> founding) => Founded?.Invoke(founding);
+
+    /// <summary>Takes its candidates and its census from a view, and returns whether the candidates have changed.</summary>
+    public bool See(LeaseMembers members)
+    {
+        var before = _candidates;
+        _candidates = members.CandidatesOf(Settings);
+        Census = members.Census.Of(Settings);
+        return !_candidates.SequenceEqual(before);
+    }
 
     /// <summary>Takes the outcome of a step, and tells the jobs if it concerns them.</summary>
     /// <param name="members">Has the names of the members.</param>

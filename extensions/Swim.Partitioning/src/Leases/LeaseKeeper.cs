@@ -29,6 +29,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     private readonly LeaseLists _lists;
     private readonly MemberWitness _witness;
     private readonly FounderInquiries _inquiries;
+    private readonly LeaseMarks _marks;
     private LeaseMembers _members;
     private (AwakeTime Awake, HolderTime Holder, DateTimeOffset TimeOfDay) _beatAt;
     private AwakeTime _announceAt;
@@ -45,6 +46,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         _beatAt = (Effects.AwakeNow, Effects.HolderNow, Now.TimeOfDay);
         _witness = MemberWitness.Of(Member);
         _inquiries = new FounderInquiries(effects);
+        _marks = new LeaseMarks(effects, _inquiries);
         _witness.Changed += () => effects.Post(() => CatchUp(mayHaveNews: true));
         LeaseChecks.CheckPlatform(Member, OperatingSystem.IsWindows());
     }
@@ -71,8 +73,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         }
 
         lease.Users++;
-        lease.Candidates = _members.CandidatesOf(lease.Settings);
-        lease.Census = _members.Census.Of(lease.Settings);
+        lease.See(_members);
         Step(lease, Event.Tick);
         return lease;
     }
@@ -181,6 +182,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             lease.Settings.Times,
             lease.Candidates,
             lease.Census,
+            _marks.RowsOf(lease, _members),
             _members.Surroundings,
             MayPoll,
             ImplicitRenewals.LatestOf(lease),
@@ -197,6 +199,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
         Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
         lease.Take(outcome, _members, isNews);
+        _marks.Review(lease, _members);
         ImplicitRenewals.Review(lease, Effects.AwakeNow);
         UpdateContacts(lease, before);
 
@@ -344,10 +347,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
         foreach (var lease in _leases.Values.ToList())
         {
-            var candidates = _members.CandidatesOf(lease.Settings);
-            var hasOthers = !candidates.SequenceEqual(lease.Candidates);
-            lease.Candidates = candidates;
-            lease.Census = _members.Census.Of(lease.Settings);
+            var hasOthers = lease.See(_members);
             Step(lease, Event.Tick, isNews || hasOthers);
         }
 

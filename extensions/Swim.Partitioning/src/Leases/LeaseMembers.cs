@@ -33,6 +33,8 @@ internal sealed class LeaseMembers
         Snapshot = view.Snapshot!;
         Census = new InstanceCensus(member, view, lists);
         _rivals = new RivalRows(_witness, view);
+        Rivals = _rivals.Read();
+        StoredMarksVersion = _witness.StoredVersion;
         var self = Snapshot.Identity;
 
         // R24.2: a strict holder keeps the vote on its list while its witness fails, because no successor could put it back.
@@ -49,7 +51,6 @@ internal sealed class LeaseMembers
             hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
             openVote is { } witnessVote ? new(witnessVote) : null,
             _votes.Won,
-            _rivals.Running,
             _rivals.IsUndecided,
             view.Seeds.FindUnmet(Snapshot, _ends.IsStrict),
             FactsOf
@@ -62,10 +63,18 @@ internal sealed class LeaseMembers
 
     public Surroundings<NodeIdentity> Surroundings { get; }
 
+    public RivalRead Rivals { get; }
+
+    /// <inheritdoc cref="MemberWitness.StoredVersion"/>
+    public long StoredMarksVersion { get; }
+
+    public bool HasWitnessFailed => _votes.HasFailed;
+
     /// <summary>Whether the witness votes, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
     public bool IsOutdated =>
         _votes != _witness.Votes
-        || !_rivals.Running.SequenceEqual(Surroundings.OutOfReach)
+        || StoredMarksVersion != _witness.StoredVersion
+        || !_rivals.Read().IsSameAs(Rivals)
         || _rivals.IsUndecided != Surroundings.IsWitnessUndecided
         || Census.IsOutdated
         || _facts.Any(known => Read(known.Key) != known.Value);

@@ -45,7 +45,7 @@ internal static class LeaseReasons
             ),
             Verdict.VotersCutOff { running: var running } => new(
                 null,
-                $"it may be running at {NamesOf([.. running], members.Snapshot)}, which this member cannot reach. The witness shows that this is a partition, so it waits until that heals",
+                $"it may be running at {NamesOf([.. running], members.Snapshot)}, which this member cannot reach. The witness shows that this is a partition, so it waits until that heals{SharedTableAdvice(running, members.Snapshot)}",
                 IsStuck: true
             ),
             Verdict.SeedsUnmet { seeds: var seeds } => new(
@@ -64,7 +64,7 @@ internal static class LeaseReasons
                 IsStuck: true
             ),
             { IsHeldElsewhere: true } => new(null, "another member holds its lease"),
-            { IsAsking: true } => Asking,
+            { IsAsking: true } or { IsAwaitsWitness: true } => Asking,
             { IsNotChosen: true } => new(null, "its Filter does not choose this member"),
             { IsSettling: true } => new(
                 null,
@@ -99,6 +99,15 @@ internal static class LeaseReasons
     ) =>
         silent.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList() is [_, ..] inactive
             ? $". If those processes have ended, and no other instance runs where this member cannot reach it, run: {ProcessEnds.RemovalCommands(inactive)}"
+            : "";
+
+    /// <summary>A row does not tell a process behind a partition from one of another cluster, unless this member has known that process.</summary>
+    private static string SharedTableAdvice(
+        IEnumerable<NodeIdentity> running,
+        SwimSnapshot<NodeIdentity> snapshot
+    ) =>
+        running.Any(one => snapshot.StandingOf(one) == Standing.Unknown)
+            ? ". If another cluster shares the table of the witness instead, give each cluster its own ClusterName"
             : "";
 
     private static string Outlook(LeaseSettings settings) =>

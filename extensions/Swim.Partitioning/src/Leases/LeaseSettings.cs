@@ -32,6 +32,12 @@ internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Ta
     /// <summary>False for the lease of a group of keys. Members without an exchange have no such lease, so the offer need not name it.</summary>
     public bool IsOfJob { get; init; } = true;
 
+    /// <summary>
+    /// R24.7: its mark at the witness. All groups of keys of one kind of worker share a mark, because 256 marks would fill the filter. The two
+    /// parts of the id are hashes already.
+    /// </summary>
+    public WitnessMarks Mark => WitnessMarks.Of(IsOfJob ? Id.Family ^ Id.Kind : Id.Family);
+
     public string FilterKey { get; } = FilterText.Of(Filter);
 
     public LeaseObserver<NodeIdentity>? Observer { get; init; }

@@ -11,23 +11,26 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
     // The heirs by one read.
     private (object? Rows, HashSet<NodeIdentity> Processes) _heirs = (null, []);
 
-    /// <summary>The processes that renew their rows, the oldest first.</summary>
-    public NodeIdentity[] Running =>
-        [
-            .. from row in witness.Rows
-            where row.Value.IsRenewed && MayBeRival(row.Key)
-            orderby row.Key.Generation
-            select row.Key,
-        ];
-
     /// <summary>Whether a witness that has not failed has yet to show of some row whether it is renewed.</summary>
     public bool IsUndecided =>
         witness is { IsPresent: true, Votes.HasFailed: false }
-        && witness.LastRead?.Any(row => IsOpen(row.Value) && MayBeRival(row.Key)) != false;
+        && witness.LastRead?.Rows.Any(row => IsOpen(row.Value) && MayBeRival(row.Key)) != false;
 
     private SwimSnapshot<NodeIdentity> Snapshot => view.Snapshot!;
 
-    /// <summary>Whether a process renews its row, and may have taken a lease over from one that is older than this member or known to it.</summary>
+    /// <summary>The rows that are renewed or may be, as they are now.</summary>
+    public RivalRead Read()
+    {
+        var read = witness.LastRead;
+        var rows =
+            from row in read?.Rows.AsEnumerable() ?? []
+            where (row.Value.IsRenewed || IsOpen(row.Value)) && MayBeRival(row.Key)
+            orderby row.Key.Generation
+            select new RivalRow(row.Key, row.Value.Marks, row.Value.IsRenewed, IsOlder(row.Key));
+        return new RivalRead([.. rows], read?.AfterVersion ?? 0);
+    }
+
+    /// <summary>Whether a process renews its row, and may have taken a lease over from one that is older than this member, is known to it, or has marks.</summary>
     public bool MayBeHeir(NodeIdentity process)
     {
         var rows = witness.Rows;
@@ -47,7 +50,8 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
 
     /// <summary>
     /// A lease passes only between processes that run at the same time, and can pass several times. A process that has restarted at the same
-    /// address has not met its predecessor.
+    /// address has not met its predecessor. A younger process with marks may have begun a lease while this member had no mark (R24.7), and may
+    /// have passed it to a process of an earlier release.
     /// </summary>
     private HashSet<NodeIdentity> FindHeirs(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
     {
@@ -56,8 +60,9 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
             .OrderByDescending(process => rows[process].KnownFor)
             .ToList();
         var line = rivals.FindAll(process =>
-            process.Generation < Snapshot.Identity.Generation
+            IsOlder(process)
             || Snapshot.StandingOf(process) != Standing.Unknown
+            || rows[process].Marks is not null
         );
         HashSet<NodeIdentity> heirs = [];
 
@@ -76,6 +81,8 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
     }
 
     private static bool IsOpen(WatchedRow row) => !row.IsRenewed && row.StillFor < ProcessEnds.StillTime;
+
+    private bool IsOlder(NodeIdentity process) => process.Generation < Snapshot.Identity.Generation;
 
     private bool MayBeRival(NodeIdentity process) =>
         Snapshot.StandingOf(process) switch

@@ -25,7 +25,8 @@ public sealed class WatchedRowsTests
                 TicksOf(12),
                 TicksOf(9),
                 TimeSpan.FromSeconds(11),
-                TimeSpan.FromSeconds(12)
+                TimeSpan.FromSeconds(12),
+                null
             ),
             Read(6, 6)
         );
@@ -33,14 +34,14 @@ public sealed class WatchedRowsTests
 
     [Fact]
     public void R24_4_A_row_that_a_failover_has_set_back_is_read_as_a_new_one() =>
-        Assert.Equal(new WatchedRow(false, TicksOf(4), null, default, default), Read(5, 6, 7, 6));
+        Assert.Equal(new WatchedRow(false, TicksOf(4), null, default, default, null), Read(5, 6, 7, 6));
 
     private WatchedRow Read(params long[] renewals)
     {
         foreach (var number in renewals)
         {
             var now = TicksOf(++_second);
-            _rows.Take([new(Other, number, 0)], now, now);
+            _rows.Take([new(Other, number, 0, null)], now, now);
         }
 
         return _rows.Conclusions![Other];

@@ -134,9 +134,10 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_1_A_process_that_has_acted_alone_stays_a_rival_after_its_leave()
+    public void R24_1_A_process_without_marks_that_has_acted_alone_stays_a_rival_after_its_leave()
     {
         var former = Form(1)[0];
+        _database.WithoutMarks.Add(former);
         former.Process.Leave();
         var founder = Cluster.Add();
         founder.Job = Job;

@@ -1,0 +1,136 @@
+using Swim.Core.Leases;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>
+/// R24.7: decides which leases this member marks at the witness, and which it may claim.
+/// <para>
+/// Members that cannot reach each other exclude each other through the table alone, as in Lamport's one-bit algorithm. A member stores its
+/// mark first and reads afterwards, so of two members at least one sees the other's mark. If both do, the younger one withdraws. A member
+/// whose side has had a holder keeps its mark, and needs no further read.
+/// </para>
+/// </summary>
+internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inquiries)
+{
+    private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
+    private readonly Dictionary<KeptLease, Mark> _marks = [];
+    private long _version;
+    private bool _hasNews;
+
+    /// <summary>What the witness says about a lease, for its next step.</summary>
+    public Rows<NodeIdentity> RowsOf(KeptLease lease, LeaseMembers members)
+    {
+        var rivals = members.Rivals;
+        var mark = _marks.GetValueOrDefault(lease);
+        var outOfReach = rivals.RunningFor(lease);
+
+        if (!_witness.IsPresent || members.HasWitnessFailed || mark is { IsInUse: true })
+        {
+            return new(outOfReach, isAdmitted: true, marking: []);
+        }
+
+        var marking = rivals.Marking(lease);
+        var isAdmitted = mark?.Version <= rivals.ReadAfterVersion && marking.Length == 0;
+        return new(outOfReach, isAdmitted, [.. from row in marking where row.IsRenewed select row.Process]);
+    }
+
+    /// <summary>Sets or withdraws the mark of a lease after its step.</summary>
+    public void Review(KeptLease lease, LeaseMembers members)
+    {
+        if (!_witness.IsPresent)
+        {
+            return;
+        }
+
+        var mark = _marks.GetValueOrDefault(lease);
+
+        if (lease.Users == 0 || !lease.Candidates.Contains(lease.State.Self))
+        {
+            // A run may still be ending here, and a successor may not have been told yet.
+            if (lease.Summary.IsReleased)
+            {
+                Withdraw(lease);
+            }
+        }
+        else if (HasHolder(lease))
+        {
+            mark ??= Set(lease);
+            mark.IsInUse |= mark.Version <= members.StoredMarksVersion;
+        }
+        else if (mark is not { IsInUse: true } && lease.Summary.IsReleased)
+        {
+            Apply(lease, mark, members);
+        }
+    }
+
+    /// <summary>A promise to a member that only claims does not count, because that claim may fail.</summary>
+    private static bool HasHolder(KeptLease lease) =>
+        lease.State.Role.IsHolding
+        || (
+            lease.Summary.Verdict is Verdict<NodeIdentity>.HeldBy held
+            && lease.State.Vote.Heard?.Value.Item1 == held.holder
+        );
+
+    /// <summary>
+    /// Only a member that is likely to claim sets a mark. The mark of any other would hold up the oldest member of its own side while that one
+    /// lacks its metadata.
+    /// </summary>
+    private static bool IsAboutToClaim(KeptLease lease) =>
+        lease.State.Jobs > 0
+        && lease.Summary is { Verdict: { IsNotJoined: false, IsHeldBy: false } } summary
+        && (summary.IsOldest || summary.Verdict.IsAwaitsWitness);
+
+    private void Apply(KeptLease lease, Mark? mark, LeaseMembers members)
+    {
+        if (!IsAboutToClaim(lease) || members.Rivals.IsMarkedByOlder(lease))
+        {
+            Withdraw(lease);
+        }
+        else if (mark is null)
+        {
+            Set(lease);
+            inquiries.AskWhoRuns();
+        }
+    }
+
+    private Mark Set(KeptLease lease)
+    {
+        PublishSoon();
+        return _marks[lease] = new Mark(_version + 1);
+    }
+
+    private void Withdraw(KeptLease lease)
+    {
+        if (_marks.Remove(lease))
+        {
+            PublishSoon();
+        }
+    }
+
+    /// <summary>Thousands of leases may change at once, and share one statement.</summary>
+    private void PublishSoon()
+    {
+        if (!_hasNews)
+        {
+            _hasNews = true;
+            effects.Post(Publish);
+        }
+    }
+
+    private void Publish()
+    {
+        _hasNews = false;
+        var all = _marks.Keys.Aggregate(WitnessMarks.None, (marks, lease) => marks.With(lease.Mark));
+        _witness.Store(new OwnMarks(all, ++_version));
+    }
+
+    private sealed class Mark(long version)
+    {
+        /// <summary>The first version of this member's marks that has it.</summary>
+        public long Version => version;
+
+        /// <summary>Whether this member has held the lease or heard its holder while the table had the mark.</summary>
+        public bool IsInUse { get; set; }
+    }
+}

@@ -1,0 +1,50 @@
+using Swim.Core.Leases;
+using Swim.Host;
+
+namespace Swim.Partitioning;
+
+/// <summary>The row of a process that is out of reach, or may yet turn out to be.</summary>
+/// <param name="Marks">Its marks; null if it is of a release without marks.</param>
+/// <param name="IsRenewed">False while the reads have yet to show whether it is renewed.</param>
+/// <param name="IsOlder">Whether the process has started before this member.</param>
+internal sealed record RivalRow(NodeIdentity Process, WitnessMarks? Marks, bool IsRenewed, bool IsOlder);
+
+/// <summary>R24.3, R24.7: one read of the witness, from which each lease takes the rows that concern it.</summary>
+/// <param name="rows">The oldest first.</param>
+/// <param name="readAfterVersion">The version of this member's marks that was stored before the read began.</param>
+internal sealed class RivalRead(RivalRow[] rows, long readAfterVersion)
+{
+    public long ReadAfterVersion => readAfterVersion;
+
+    private RivalRow[] Rows => rows;
+
+    public bool IsSameAs(RivalRead other) =>
+        readAfterVersion == other.ReadAfterVersion && rows.SequenceEqual(other.Rows);
+
+    /// <summary>The processes that renew their rows and may want a lease. A voter counts without a mark, because it can still grant a claim.</summary>
+    public NodeIdentity[] RunningFor(KeptLease lease) =>
+        rows.Length == 0
+            ? []
+            :
+            [
+                .. from row in rows
+                where row.IsRenewed
+                where
+                    row.Marks?.Include(lease.Mark) != false
+                    || IsVoter(lease, row.Process)
+                    || lease.State.Roster.FormerVoters.Contains(row.Process)
+                select row.Process,
+            ];
+
+    /// <summary>The rows that mark a lease. Those of its voters are left out, because a quorum decides between this member and them.</summary>
+    public RivalRow[] Marking(KeptLease lease) =>
+        rows.Length == 0
+            ? []
+            : [.. rows.Where(row => row.Marks?.Include(lease.Mark) == true && !IsVoter(lease, row.Process))];
+
+    public bool IsMarkedByOlder(KeptLease lease) =>
+        Array.Exists(Marking(lease), row => row is { IsOlder: true, IsRenewed: true });
+
+    private static bool IsVoter(KeptLease lease, NodeIdentity process) =>
+        Electorate.members(lease.State.Electorate).Contains(process);
+}
