@@ -25,12 +25,13 @@ stage_models() {
     with_npm npx --yes dockerfile-utils@0.16.3 lint deploy/Dockerfile
 }
 
-# This is the README's command, so a whole run calls it before anything else is built.
+# This is the README's command, so a whole run calls it before anything else is built. With the analyzers, `build` need not compile
+# these projects again.
 stage_quick() {
-    step dotnet test Swim.sln | tee -a "$log"
+    RunAnalyzers=true step dotnet test Swim.sln | tee -a "$log"
 }
 
-# This build runs the analyzers, and also builds the projects that no quick test needs.
+# This builds the projects that no quick test needs.
 stage_build() {
     step dotnet build Swim.sln
 }
@@ -87,6 +88,10 @@ stage_demo() {
     step dotnet run --project demo -c Quick -v m
 }
 
+stage_libraries() {
+    step .ci/packages built
+}
+
 stage_packages() {
     step .ci/packages use ${quick:+--quick}
 }
@@ -102,6 +107,7 @@ stage_guides() {
     with_namespaces dotnet run --project tests/Swim.Guides --no-build -- ${quick:+"${some[@]}"}
 }
 
+# This stage measures the times of real processes, so no other stage may run beside it.
 stage_job_faults() {
     with_namespaces play_job_faults
 }

@@ -4,7 +4,7 @@ namespace Swim.AspNetCore.Tests;
 
 /// <summary>
 /// The site of the manual works in a real browser. These tests are explicit, because they need the output of <c>docs/build</c>.
-/// <c>.ci/run</c> runs them after that script.
+/// <c>.ci/run site</c> runs them after that script.
 /// </summary>
 [Trait("Tier", "Long")]
 [Trait("Needs", "Site")]
