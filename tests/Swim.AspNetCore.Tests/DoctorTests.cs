@@ -140,7 +140,7 @@ public sealed class DoctorTests
     {
         await using var first = await TestHost.StartMemberAsync();
         await using var second = await TestHost.StartMemberAsync(first.Cluster);
-        await first.Cluster.SeesAsync(1);
+        await Acquaintance.WaitAsync([first.Cluster, second.Cluster]);
         Array.ForEach(
             [first, second],
             host => host.Cluster.GetContext().Checks.Set(ProductionCheck.NoAffinity, "Call it.")
@@ -216,7 +216,6 @@ public sealed class DoctorTests
     {
         await using var shop = await Shop.StartAsync(instances: 2, _ => { });
         var server = shop.Dashboards[^1];
-        await shop.Bare.SeesAsync(2);
 
         var (code, output) = await server.SwimAsync("doctor");
         Assert.StartsWith("ready: no problem among 3 members; 3 reported", output);
@@ -244,7 +243,6 @@ public sealed class DoctorTests
                 Streams = false,
             }
         );
-        await shop.Bare.SeesAsync(1);
 
         var (code, output) = await shop.Dashboards[0].SwimAsync("doctor", "--json");
 

@@ -60,6 +60,9 @@ internal sealed class Instances : IAsyncDisposable
                 || instance.Cluster.RecentProbes.Count(probe => probe.RoundTrip is not null) > 2,
             () => "it joins"
         );
+        await (
+            first is null ? Task.CompletedTask : Acquaintance.WaitAsync([first.Cluster, instance.Cluster])
+        );
         return instance;
     }
 

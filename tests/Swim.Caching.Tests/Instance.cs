@@ -79,7 +79,7 @@ internal sealed class Instance : TestHost
     }
 
     public static Task KnowEachOtherAsync(Instance one, Instance other) =>
-        Deadline.UntilAsync(() => one.Knows(other) && other.Knows(one), () => "they know each other");
+        Acquaintance.WaitAsync([one.Cluster, other.Cluster], said => said.Tags.ContainsKey(Backplane.Topic));
 
     /// <summary>The sum of a metric for one cache.</summary>
     public double Sum(string metric, string cache = "cache.default") => Meters.Sum(metric, cache);
@@ -130,7 +130,4 @@ internal sealed class Instance : TestHost
             services.AddDistributedMemoryCache();
         }
     }
-
-    private bool Knows(Instance other) =>
-        Cluster.GetMetadata(other.Cluster.Identity).Tags.ContainsKey(Backplane.Topic);
 }

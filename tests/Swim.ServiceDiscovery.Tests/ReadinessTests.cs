@@ -14,7 +14,7 @@ public sealed class ReadinessTests
         await using var server = await StartAsync(peers, health);
         Assert.Equal("warm", server.Tags["not-ready"]);
         await using var caller = await Caller.StartAsync(peers);
-        await KnowsAsync(caller, server);
+        await Acquaintance.WaitAsync([caller.Cluster, server.Cluster]);
         await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
         await server.LogsAsync(20);
 
@@ -60,7 +60,7 @@ public sealed class ReadinessTests
         await using var first = await StartAsync(peers, health);
         await using var second = await StartAsync(peers, health);
         await using var caller = await Caller.StartAsync(peers);
-        await KnowsAsync(caller, second);
+        await Acquaintance.WaitAsync([caller.Cluster, first.Cluster, second.Cluster]);
 
         health.Status = HealthStatus.Unhealthy;
 
@@ -306,12 +306,6 @@ public sealed class ReadinessTests
 
         await server.HasTagsAsync("service.catalog");
     }
-
-    private static Task KnowsAsync(Caller caller, Server server) =>
-        Deadline.UntilAsync(
-            () => caller.Cluster.GetMetadata(server.Cluster.Identity).Tags.Count > 0,
-            () => "the caller has the tags of the server"
-        );
 
     private static Task<Server> StartAsync(Peers peers, Health health) =>
         Server.StartAsync(

@@ -10,7 +10,7 @@ public sealed class LimitsPageTests(Chromium browser) : PageTests(browser)
     {
         await using var first = await StartAsync("web-1", seed: null);
         await using var second = await StartAsync("web-2", first);
-        await Task.WhenAll(first.Cluster.SeesAsync(1), second.Cluster.SeesAsync(1));
+        await Acquaintance.WaitAsync([first.Cluster, second.Cluster]);
         await Task.WhenAll(UseLimitsAsync(first), UseLimitsAsync(second));
         await using var server = await DashboardServer.StartAsync(first.Cluster, new());
         await server.UntilAsync(

@@ -50,6 +50,7 @@ internal sealed class Shop : IAsyncDisposable
             await shop.AddInstanceAsync(number, configure ?? AddFeatures);
         }
 
+        await Acquaintance.WaitAsync([shop.Bare, .. shop._hosts.Select(host => host.Cluster)]);
         shop._dashboards.Add(await DashboardServer.StartAsync(shop.Bare, new() { AllowControl = true }));
         return shop;
     }

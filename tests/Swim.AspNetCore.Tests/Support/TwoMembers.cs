@@ -23,6 +23,7 @@ public abstract class TwoMembers(Func<SwimNodeOptions, SwimNodeOptions>? configu
         Start(_nodes[0]);
         await _nodes[0].WaitUntilActiveAsync(Deadline.Token).Within("the first knows the second");
         await _nodes[1].WaitUntilActiveAsync(Deadline.Token).Within("the second knows the first");
+        await Acquaintance.WaitAsync(_nodes);
     }
 
     public async ValueTask DisposeAsync()

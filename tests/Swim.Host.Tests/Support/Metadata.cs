@@ -17,25 +17,8 @@ internal static class Metadata
     /// A cluster where each knows what all others say of themselves. Before that a member may still be in its first sync,
     /// and take an event for one from before its time (R17.2).
     /// </summary>
-    public static async Task<SwimNode[]> AcquaintAsync(
-        this TestCluster cluster,
-        int size,
-        SwimNodeOptions? options = null
-    )
-    {
-        var nodes = await cluster.FormAsync(size, (options ?? TestCluster.Options) with { Name = "any" });
-
-        foreach (var node in nodes)
-        {
-            await node.UntilAsync(
-                "knows what all say of themselves",
-                known =>
-                    known.Members.All(member => known.GetMetadata(member.Identity) != MemberMetadata.None)
-            );
-        }
-
-        return nodes;
-    }
+    public static Task<SwimNode[]> AcquaintAsync(this TestCluster cluster, int size) =>
+        cluster.FormAsync(size, TestCluster.Options with { Name = "any" });
 
     /// <summary>Waits until the node knows metadata of the other that satisfies a condition.</summary>
     public static async Task<MemberMetadata> HearsOfAsync(

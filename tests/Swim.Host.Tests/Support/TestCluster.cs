@@ -43,7 +43,7 @@ internal sealed class TestCluster : IAsyncDisposable
     )
         where TKey : IInvalidates<TKey> => Add(SwimNode.Start(Prepare(options, seeds), handler));
 
-    /// <summary>A cluster of that many members, where each knows all others.</summary>
+    /// <summary>A cluster of that many members, where each knows all others and their metadata.</summary>
     public async Task<SwimNode[]> FormAsync(int size, SwimNodeOptions? options = null)
     {
         var first = Start(options ?? Options);
@@ -53,6 +53,7 @@ internal sealed class TestCluster : IAsyncDisposable
             .. Enumerable.Range(1, size - 1).Select(_ => Start(options ?? Options, first)),
         ];
         await Task.WhenAll(nodes.Select(node => node.SeesAsync(nodes.Except([node]))));
+        await Acquaintance.WaitAsync(nodes);
         return nodes;
     }
 

@@ -34,7 +34,7 @@ public sealed class MixedGuaranteesTests
     {
         await using var host = await StartAsync(null, isStrict, streams: false);
         await using var other = await TestHost.StartMemberAsync(host.Cluster);
-        await host.Cluster.SeesAsync(1);
+        await Acquaintance.WaitAsync([host.Cluster, other.Cluster]);
 
         Assert.Equal(isStrict, FindingOf(host)?.Contains("Turn Streams on") == true);
     }

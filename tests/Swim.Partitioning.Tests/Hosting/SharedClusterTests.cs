@@ -46,10 +46,7 @@ public sealed class SharedClusterTests
     {
         using var first = await TestService.StartAsync(builder => AddInstance(builder, "shop"));
         using var mail = await TestService.StartAsync(builder => AddInstance(builder, "mail"), "", first);
-        await Deadline.UntilAsync(
-            () => first.Cluster.GetMetadata(mail.Cluster.Identity).Tags.Count > 0,
-            () => "the other service is known"
-        );
+        await Acquaintance.WaitAsync([first.Cluster, mail.Cluster]);
         Assert.Equal(HealthStatus.Degraded, await HealthOf(first));
 
         using var second = await TestService.StartAsync(builder => AddInstance(builder, "shop"), "", first);

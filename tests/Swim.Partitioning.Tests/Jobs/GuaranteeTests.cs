@@ -162,13 +162,8 @@ public sealed class GuaranteeTests : IAsyncDisposable
         var options = new ClusterJobOptions { Name = "report", SettleTime = settleTime };
         _ = Run(first, "first", options, _stop.Token);
         _ = Run(second, "second", options, _stop.Token);
-        await Deadline.UntilAsync(
-            () => Knows(first, second) && Knows(second, first),
-            () => "both know of the other's job"
-        );
+        await Acquaintance.WaitAsync([first, second], MemberJobs.AreAt);
         return (first, second);
-
-        static bool Knows(SwimNode one, SwimNode other) => MemberJobs.AreAt(one.GetMetadata(other.Identity));
     }
 
     private Task Run(ISwimCluster cluster, string job, ClusterJobOptions options, CancellationToken stop) =>

@@ -58,12 +58,15 @@ internal sealed class JobService : TestHost
     public Task<JobRunRecord> RunNowAsync(string name = nameof(Report)) =>
         ClusterJob.RunNowAsync(Cluster, name, Deadline.Token).Within($"{name} runs on request");
 
-    /// <summary>Waits until this member knows that another has jobs.</summary>
-    public Task KnowsJobsOfAsync(JobService other) =>
-        Deadline.UntilAsync(
+    /// <summary>Waits until this member knows that another has jobs, and both have each other's metadata.</summary>
+    public async Task KnowsJobsOfAsync(JobService other)
+    {
+        await Deadline.UntilAsync(
             () => MemberJobs.AreAt(Cluster.GetMetadata(other.Cluster.Identity)),
             () => "it learns that the other member has jobs"
         );
+        await Acquaintance.WaitAsync([Cluster, other.Cluster]);
+    }
 
     /// <summary>Waits until the recent runs, as this member knows them, have one with this outcome.</summary>
     public async Task<JobRunRecord> LearnsOfAsync(JobOutcome outcome, string name = nameof(Report))

@@ -33,17 +33,10 @@ public sealed class AffinityTests : IAsyncLifetime
             _instances.Add(await _shards.StartAsync(forwards: false));
         }
 
-        await Task.WhenAll(_instances.Select(instance => instance.Cluster.SeesAsync(2)));
-
-        // The two instances that have joined the first can learn of each other long before gossip brings their tokens.
-        await Deadline.UntilAsync(() => _instances.All(KnowsAllTokens), () => "all know the tokens");
-
-        bool KnowsAllTokens(Shard viewer) =>
-            _instances.All(other =>
-                viewer
-                    .Cluster.GetMetadata(other.Cluster.Identity)
-                    .Tags.ContainsKey(Swim.Yarp.InstanceToken.Tag)
-            );
+        await Acquaintance.WaitAsync(
+            _instances.Select(instance => instance.Cluster),
+            said => said.Tags.ContainsKey(Swim.Yarp.InstanceToken.Tag)
+        );
     }
 
     public ValueTask DisposeAsync() => _shards.DisposeAsync();
@@ -214,7 +207,7 @@ public sealed class AffinityTests : IAsyncLifetime
         other.App.MapGet("/name", () => "other");
         await other.StartAsync(Deadline.Token);
         var token = other.Cluster.GetMetadata(other.Cluster.Identity).Tags["swim:affinity"];
-        await _instances[0].Cluster.SeesAsync(3);
+        await Acquaintance.WaitAsync([_instances[0].Cluster, other.Cluster]);
 
         Assert.Equal("a", await _shards.GetAsync(_instances[0], $"/name?id=swim.{token}.x"));
     }

@@ -28,9 +28,9 @@ public sealed class AffinityTokenTests : IAsyncLifetime
     {
         _home = await _shards.StartAsync(forwards: false);
         _other = await _shards.StartAsync(forwards: false);
-        await Deadline.UntilAsync(
-            () => _other.Cluster.GetMetadata(_home.Cluster.Identity).Tags.ContainsKey("swim:affinity"),
-            () => "the other instance knows the tag"
+        await Acquaintance.WaitAsync(
+            [_home.Cluster, _other.Cluster],
+            said => said.Tags.ContainsKey("swim:affinity")
         );
     }
 

@@ -21,7 +21,7 @@ public sealed class PersistedCircuitTests
         };
         var home = await shards.StartAsync(forwards: false);
         var other = await shards.StartAsync(forwards: false);
-        await other.Cluster.SeesAsync(1);
+        await Acquaintance.WaitAsync([home.Cluster, other.Cluster]);
         var cache = home.Services.GetRequiredService<HybridCache>();
         var provider = home.Services.GetRequiredService(TypeOf("ICircuitPersistenceProvider"));
         var id = Activator.CreateInstance(TypeOf("CircuitId"), "secret", "id");

@@ -26,8 +26,10 @@ internal sealed class LimitedSites : IAsyncDisposable
     public static void Configure(ISwimBuilder swim) =>
         swim.AddClusterRateLimits(options => options.OwnerTimeout = TimeSpan.FromSeconds(2));
 
-    public static Task SettleAsync(params IReadOnlyList<TestHost> hosts) =>
-        Deadline.UntilAsync(
+    public static async Task SettleAsync(params IReadOnlyList<TestHost> hosts)
+    {
+        await Acquaintance.WaitAsync(hosts.Select(host => host.Cluster));
+        await Deadline.UntilAsync(
             () =>
                 hosts.All(host =>
                 {
@@ -36,6 +38,7 @@ internal sealed class LimitedSites : IAsyncDisposable
                 }),
             () => "all instances count their keys"
         );
+    }
 
     public async Task StartAsync(int count = 3)
     {

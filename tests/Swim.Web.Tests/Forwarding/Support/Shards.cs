@@ -25,6 +25,7 @@ internal sealed class Shards : IAsyncDisposable
         var entry = await StartAsync();
         var owner = await StartAsync();
         await AssignAsync(owner, entry, owner);
+        await Acquaintance.WaitAsync([entry.Cluster, owner.Cluster]);
         return (entry, owner);
     }
 
@@ -81,6 +82,7 @@ internal sealed class Shards : IAsyncDisposable
             () => _all.All(viewer => viewer.Ownership.Current.Members.Count == _all.Count),
             () => "all own keys"
         );
+        await Acquaintance.WaitAsync(_all.Select(shard => shard.Cluster));
     }
 
     public Task<string> GetAsync(Shard entry, string path) =>
