@@ -42,7 +42,8 @@ HasHolder(m) == Near(m) \cap holders # {}
 
 MayMark(m) == m \in wanting \ marked /\ (HasHolder(m) \/ ~IsMarkedByOlder(m))
 
-MayWithdraw(m) == m \in marked \ (inUse \cup holders) /\ (m \notin wanting \/ (IsMarkedByOlder(m) /\ ~HasHolder(m)))
+(* In the code, only a member that is no voter withdraws a mark in use.  Any member may here, because the model has no voters. *)
+MayWithdraw(m) == m \in marked \ holders /\ (m \notin wanting \/ (IsMarkedByOlder(m) /\ ~HasHolder(m)))
 
 IsReadAdmitting(m) == m \in wanting /\ (m \in marked \/ ~On("store")) /\ Marking(m) = {}
 
@@ -63,8 +64,8 @@ Mark(m) ==
     /\ UNCHANGED <<far, wanting, cleared, inUse, holders, former>>
 
 Withdraw(m) ==
-    /\ MayWithdraw(m) /\ marked' = marked \ {m} /\ cleared' = cleared \ {m}
-    /\ UNCHANGED <<far, wanting, inUse, holders, former>>
+    /\ MayWithdraw(m) /\ marked' = marked \ {m} /\ cleared' = cleared \ {m} /\ inUse' = inUse \ {m}
+    /\ UNCHANGED <<far, wanting, holders, former>>
 
 Read(m) ==
     /\ cleared' = IF IsReadAdmitting(m) THEN cleared \cup {m} ELSE cleared \ {m}

@@ -53,24 +53,18 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
                 Withdraw(lease);
             }
         }
-        else if (HasHolder(lease))
+        else if (mark is null || !NoteUse(mark, lease, members) || !IsVoter(lease))
         {
-            mark ??= Set(lease);
-            mark.IsInUse |= mark.Version <= members.StoredMarksVersion;
-        }
-        else if (mark is not { IsInUse: true } && lease.Summary.IsReleased)
-        {
-            Apply(lease, mark, members);
+            Decide(lease, mark, members);
         }
     }
 
-    /// <summary>A promise to a member that only claims does not count, because that claim may fail.</summary>
-    private static bool HasHolder(KeptLease lease) =>
-        lease.State.Role.IsHolding
-        || (
-            lease.Summary.Verdict is Verdict<NodeIdentity>.HeldBy held
-            && lease.State.Vote.Heard?.Value.Item1 == held.holder
-        );
+    /// <summary>
+    /// Only a voter keeps a mark in use whatever others mark. Any other member leaves the claim to the voters of its side. Those may be
+    /// waiting for an older process, which would in turn wait for this member's mark.
+    /// </summary>
+    private static bool IsVoter(KeptLease lease) =>
+        lease.State.Electorate?.Value.Voters.Members.Contains(lease.State.Self) == true;
 
     /// <summary>
     /// Only a member that is likely to claim sets a mark. The mark of any other would hold up the oldest member of its own side while that one
@@ -78,26 +72,53 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
     /// </summary>
     private static bool IsAboutToClaim(KeptLease lease) =>
         lease.State.Jobs > 0
-        && lease.Summary is { Verdict: { IsNotJoined: false, IsHeldBy: false } } summary
+        && lease.Summary is { Verdict.IsNotJoined: false } summary
         && (summary.IsOldest || summary.Verdict.IsAwaitsWitness);
 
-    private void Apply(KeptLease lease, Mark? mark, LeaseMembers members)
+    /// <summary>
+    /// Returns whether a mark is in use. A promise alone does not show that, because it can outlast the holder and the holder's mark. Only a
+    /// renewal that arrives after this mark was stored shows that the table was never without a mark of this side.
+    /// </summary>
+    private bool NoteUse(Mark mark, KeptLease lease, LeaseMembers members)
     {
-        if (!IsAboutToClaim(lease) || members.Rivals.IsMarkedByOlder(lease))
+        if (!mark.IsInUse && mark.Version <= members.StoredMarksVersion)
+        {
+            mark.StoredAt ??= effects.AwakeNow;
+            mark.IsInUse = lease.State.Role.IsHolding || lease.State.Vote.Heard?.Value.Item2 > mark.StoredAt;
+        }
+
+        return mark.IsInUse;
+    }
+
+    private void Decide(KeptLease lease, Mark? mark, LeaseMembers members)
+    {
+        if (lease.State.Role.IsHolding || lease.Summary.Verdict.IsHeldBy)
+        {
+            Set(lease);
+        }
+        else if (IsAboutToClaim(lease) && !members.Rivals.IsMarkedByOlder(lease))
+        {
+            Set(lease);
+
+            // Without further reads, it would never learn that it must withdraw.
+            if (mark is null || lease.State.Role.IsPolling)
+            {
+                inquiries.AskWhoRuns();
+            }
+        }
+        else if (lease.Summary.IsReleased)
         {
             Withdraw(lease);
         }
-        else if (mark is null)
-        {
-            Set(lease);
-            inquiries.AskWhoRuns();
-        }
     }
 
-    private Mark Set(KeptLease lease)
+    private void Set(KeptLease lease)
     {
-        PublishSoon();
-        return _marks[lease] = new Mark(_version + 1);
+        if (!_marks.ContainsKey(lease))
+        {
+            _marks[lease] = new Mark(_version + 1);
+            PublishSoon();
+        }
     }
 
     private void Withdraw(KeptLease lease)
@@ -129,6 +150,9 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
     {
         /// <summary>The first version of this member's marks that has it.</summary>
         public long Version => version;
+
+        /// <summary>When a step first found that the table has it.</summary>
+        public AwakeTime? StoredAt { get; set; }
 
         /// <summary>Whether this member has held the lease or heard its holder while the table had the mark.</summary>
         public bool IsInUse { get; set; }

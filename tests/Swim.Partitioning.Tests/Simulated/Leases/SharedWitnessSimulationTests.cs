@@ -10,6 +10,9 @@ public sealed class SharedWitnessSimulationTests
     public void R24_7_A_job_never_runs_in_two_clusters_and_ends_up_in_one_that_wants_it() =>
         RandomRuns.Play(1, 20, Play);
 
+    [Fact]
+    public void R24_7_A_member_that_is_no_voter_gives_way_to_an_older_mark() => Play(219);
+
     private static void Play(int randomSeed)
     {
         var cluster = new VirtualCluster(randomSeed);
@@ -40,6 +43,12 @@ public sealed class SharedWitnessSimulationTests
         cluster.Run(30);
 
         JobHistory.CheckStrictly(job.History);
-        Assert.Single(job.Runners);
+        Assert.True(
+            job.Runners.Length == 1,
+            string.Join(
+                '\n',
+                cluster.Machines.Select(one => $"{one.Number}: {one.Process.Job!.Lease.Status.Reason}")
+            )
+        );
     }
 }
