@@ -261,11 +261,14 @@ public sealed class FoundingTests : LeasedCluster
         Assert.Equal([heir], Job.Holders);
     }
 
-    [Fact]
-    public void R24_3_A_process_that_has_left_is_no_rival_after_a_restart_at_its_address()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void R24_3_A_process_that_has_left_is_no_rival_after_a_restart_at_its_address(bool hasMarks)
     {
         Cluster.Database = new VirtualDatabase(Cluster);
         var all = Cluster.Form(2);
+        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : all);
         Cluster.Run(20);
         MemberWitness.Of(all[1].Process.Context).Watch();
         Cluster.Run(3);

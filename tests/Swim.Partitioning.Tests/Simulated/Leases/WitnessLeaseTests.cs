@@ -67,14 +67,17 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Theory]
-    [InlineData(1, 1)]
-    [InlineData(0, 2)]
+    [InlineData(1, 1, true)]
+    [InlineData(0, 2, true)]
+    [InlineData(0, 2, false)]
     public void R24_3_A_process_that_restarts_behind_a_partition_does_not_continue_alone(
         int restarted,
-        int runs
+        int runs,
+        bool hasMarks
     )
     {
         var all = Form(2);
+        _database.WithoutMarks.UnionWith(hasMarks ? [] : [all[restarted]]);
         Cluster.Split(all[0]);
         Cluster.Run(30);
         all[restarted].Options = Defaults with { Seeds = [all[1 - restarted].Seed] };

@@ -148,6 +148,29 @@ public sealed class WitnessMarkTests : LeasedCluster
     }
 
     [Fact]
+    public void R24_7_A_member_that_has_heard_the_holder_but_is_no_voter_gives_way()
+    {
+        var older = Side(1, "idle");
+        var younger = Side(3, "live");
+        UntilRun(1, 20);
+        Switch(older, "live");
+        Cluster.Split(younger[2]);
+        Cluster.Run(20);
+
+        // The newcomer replaces the member that is cut off as a voter. All voters then lose their marks, and wait for the older process.
+        VirtualMachine[] voters = [younger[0], younger[1], Start("live", younger[0])];
+        Cluster.Run(20);
+        Switch(voters, "idle");
+        Cluster.Run(5);
+        Switch(voters, "live");
+        Cluster.Run(5);
+        Assert.Empty(Job.Holders);
+        Cluster.Network.Heal();
+
+        Cluster.Within(60, () => Job.Holders.SequenceEqual(older));
+    }
+
+    [Fact]
     public void R24_7_An_older_process_of_an_earlier_release_is_a_rival_for_every_job()
     {
         Side(1, "idle", machine => _database.WithoutMarks.Add(machine));
