@@ -171,9 +171,41 @@ public sealed class ConvertedLimiterTests
 
         members.Run(15);
 
-        Assert.Null(shared.IdleDuration);
+        // Microsoft's limiter is in use and a new one is idle, so this chain shows whether one idle limiter is enough here.
+        using var unused = new FixedWindowRateLimiter(Three);
+        Assert.Equal(
+            RateLimiter.CreateChained(ofUser, unused).IdleDuration is null,
+            shared.IdleDuration is not null
+        );
         Assert.Null(chain.IdleDuration);
         chain.Dispose();
+        shared.Dispose();
+        Assert.True(shared.AttemptAcquire().IsAcquired);
+    }
+
+    [Theory]
+    [InlineData(LimiterKind.FixedWindow)]
+    [InlineData(LimiterKind.SlidingWindow)]
+    [InlineData(LimiterKind.TokenBucket)]
+    [InlineData(LimiterKind.Concurrency)]
+    public void A_chain_with_a_limiter_without_a_key_becomes_idle_so_that_its_partition_is_dropped(
+        LimiterKind kind
+    )
+    {
+        var members = new VirtualLimiters(1);
+        var shape = Window with { Kind = kind, Period = TimeSpan.FromSeconds(1) };
+        var shared = shape.CreateWithoutKey(members.Limits[0]);
+        var chain = RateLimiter.CreateChained(shape.Create(members.Limits[0], "user"), shared);
+
+        using (var lease = chain.AttemptAcquire())
+        {
+            Assert.True(lease.IsAcquired);
+            Assert.Null(chain.IdleDuration);
+        }
+
+        members.Run(15);
+
+        Assert.True(chain.IdleDuration > TimeSpan.FromSeconds(10));
         shared.Dispose();
         Assert.True(shared.AttemptAcquire().IsAcquired);
     }

@@ -80,6 +80,15 @@ internal sealed record LimitShape(LimiterKind Kind, int Limit)
             _ => limit?.CreateConcurrencyLimiter(key, Concurrency) ?? new ConcurrencyLimiter(Concurrency),
         };
 
+    public RateLimiter CreateWithoutKey(SwimRateLimit limit) =>
+        Kind switch
+        {
+            LimiterKind.FixedWindow => limit.CreateFixedWindowLimiter(Fixed),
+            LimiterKind.SlidingWindow => limit.CreateSlidingWindowLimiter(Sliding),
+            LimiterKind.TokenBucket => limit.CreateTokenBucketLimiter(Bucket),
+            _ => limit.CreateConcurrencyLimiter(Concurrency),
+        };
+
     /// <summary>Defines Swim's partition, or Microsoft's if <paramref name="limit"/> is null.</summary>
     public RateLimitPartition<string> Partition(SwimRateLimit? limit, string key) =>
         Kind switch

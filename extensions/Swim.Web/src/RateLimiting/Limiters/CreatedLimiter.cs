@@ -1,3 +1,5 @@
+using System.Threading.RateLimiting;
+
 namespace Swim.Web.RateLimiting;
 
 /// <summary>A limiter that the application has created itself. Like Microsoft's, it is idle while all its permits are free.</summary>
@@ -55,12 +57,15 @@ internal sealed class KeylessLimiter : CreatedLimiter
     // Microsoft's partitioned limiter drops and disposes a partition that has been idle for longer.
     private static readonly TimeSpan DropTime = TimeSpan.FromSeconds(10);
 
+    // On .NET 10, a chain is idle if any of its limiters is. On .NET 11, all must be.
+    private static readonly bool ChainsWaitForAll = IsChainBusyWithOneLimiter();
+
     public KeylessLimiter(LimitSource source, LimiterOptions options)
         : base(source, "", options) => source.Warnings.NoteKeyless(this, Key, isPartition: false);
 
     /// <summary>
-    /// It is never idle, because a chain reports the idle time of any of its limiters. A partitioned limiter would then drop the chain, and
-    /// with it the counts of the chain's other limiters.
+    /// Where a chain reports the idle time of any of its limiters, this one is never idle. A partitioned limiter would otherwise drop the
+    /// chain, and with it the counts of the chain's other limiters. Elsewhere, never being idle would keep every chain for ever.
     /// </summary>
     public override TimeSpan? IdleDuration
     {
@@ -69,8 +74,9 @@ internal sealed class KeylessLimiter : CreatedLimiter
             Source.Warnings.NoteKeyless(this, Key, isPartition: true);
 
             // The chain may be dropped for its other limiters, and dispose this one, which other chains still use.
-            IsDropped |= base.IdleDuration > DropTime;
-            return null;
+            var idle = base.IdleDuration;
+            IsDropped |= idle > DropTime;
+            return ChainsWaitForAll ? idle : null;
         }
     }
 
@@ -78,5 +84,15 @@ internal sealed class KeylessLimiter : CreatedLimiter
     {
         Source.Warnings.ForgetKeyless(this);
         base.Dispose(disposing);
+    }
+
+    /// <summary>It tries a chain instead of reading the runtime's version, because a patch or a package can bring the later rule.</summary>
+    private static bool IsChainBusyWithOneLimiter()
+    {
+        using var idle = new ConcurrencyLimiter(new() { PermitLimit = 1 });
+        using var busy = new ConcurrencyLimiter(new() { PermitLimit = 1 });
+        using var lease = busy.AttemptAcquire();
+        using var chain = CreateChained(idle, busy);
+        return chain.IdleDuration is null;
     }
 }
