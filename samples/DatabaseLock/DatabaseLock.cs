@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Medallion.Threading.Postgres;
 using Npgsql;
 
@@ -10,7 +11,8 @@ internal sealed class DatabaseLock(string name, string connectionString) : IAsyn
     private readonly NpgsqlConnection _session = new($"{connectionString};Pooling=false");
     private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(2));
     private readonly CancellationTokenSource _lost = new();
-    private PostgresDistributedLockHandle? _handle;
+    private readonly Stack<PostgresDistributedReaderWriterLockHandle> _handles = new();
+    private string _fences = "";
     private Task _heartbeat = Task.CompletedTask;
 
     public long Token { get; private set; }
@@ -35,28 +37,37 @@ internal sealed class DatabaseLock(string name, string connectionString) : IAsyn
     }
 
     /// <summary>Commits the work only if no newer holder has a token.</summary>
-    public async Task WriteAsync(Func<NpgsqlConnection, Task> work, CancellationToken stop)
+    public Task WriteAsync(Func<NpgsqlConnection, Task> work, CancellationToken stop) =>
+        WriteAsync((connection, _) => work(connection), stop);
+
+    /// <summary>The same for work that needs the transaction, as EF Core does.</summary>
+    public async Task WriteAsync(Func<NpgsqlConnection, NpgsqlTransaction, Task> work, CancellationToken stop)
     {
         await using var connection = new NpgsqlConnection(connectionString);
         await connection.OpenAsync(stop);
         await using var transaction = await connection.BeginTransactionAsync(stop);
+        await FenceAsync(transaction, stop);
+        await work(connection, transaction);
+        await transaction.CommitAsync(stop);
+    }
 
+    /// <summary>Throws if the token is stale. Otherwise no newer token exists until the transaction ends.</summary>
+    public async Task FenceAsync(DbTransaction transaction, CancellationToken stop)
+    {
         // FOR SHARE makes the next token wait for this transaction, which the server ends if we fall silent.
-        const string Fence = """
+        var fence = $"""
             SET LOCAL idle_in_transaction_session_timeout = '15s';
             SET LOCAL tcp_keepalives_idle = '5s';
             SET LOCAL tcp_keepalives_interval = '5s';
             SET LOCAL tcp_user_timeout = '15s';
-            SELECT token FROM fences WHERE name = @name FOR SHARE
+            SELECT token FROM {_fences} WHERE name = @name FOR SHARE
             """;
+        var connection = (NpgsqlConnection)transaction.Connection!;
 
-        if (await QueryAsync(connection, Fence, stop) is not long newest || newest != Token)
+        if (await QueryAsync(connection, fence, stop) is not long newest || newest != Token)
         {
             throw new InvalidOperationException($"The token {Token} of the lock {name} is stale.");
         }
-
-        await work(connection);
-        await transaction.CommitAsync(stop);
     }
 
     public async ValueTask DisposeAsync()
@@ -70,9 +81,9 @@ internal sealed class DatabaseLock(string name, string connectionString) : IAsyn
         await _heartbeat;
         await using var closing = _session;
 
-        if (_handle is not null && _session.State == System.Data.ConnectionState.Open)
+        while (_session.State == System.Data.ConnectionState.Open && _handles.TryPop(out var handle))
         {
-            await _handle.DisposeAsync();
+            await handle.DisposeAsync();
         }
     }
 
@@ -80,10 +91,15 @@ internal sealed class DatabaseLock(string name, string connectionString) : IAsyn
     {
         await _session.OpenAsync(stop);
         await QueryAsync(_session, "SET idle_session_timeout = '15s'", stop);
-        var key = new PostgresAdvisoryLockKey(name, allowHashing: true);
-        _handle =
-            await new PostgresDistributedLock(key, _session).TryAcquireAsync(TimeSpan.Zero, stop)
-            ?? throw new InvalidOperationException($"Another process holds the lock {name}.");
+
+        // Advisory locks belong to the whole database, so the key names the schema of the table too.
+        const string Schema =
+            "SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = 'fences'::regclass";
+        _fences = $"{await QueryAsync(_session, Schema, stop)}.fences";
+        Keep(await LockOf($"{_fences}/{name}").TryAcquireWriteLockAsync(TimeSpan.Zero, stop));
+
+        // Earlier copies of this class lock the name alone. A shared lock excludes them, but no other schema.
+        Keep(await LockOf(name).TryAcquireReadLockAsync(TimeSpan.Zero, stop));
 
         // The lock's own session draws the token, so a process that has lost the lock cannot get one.
         const string NextToken = """
@@ -94,6 +110,13 @@ internal sealed class DatabaseLock(string name, string connectionString) : IAsyn
         Token = (long)(await QueryAsync(_session, NextToken, stop))!;
         _heartbeat = SendHeartbeatsAsync();
         Console.WriteLine($"Got the token {Token} of the lock {name}");
+
+        PostgresDistributedReaderWriterLock LockOf(string key) => new(new(key, allowHashing: true), _session);
+
+        void Keep(PostgresDistributedReaderWriterLockHandle? handle) =>
+            _handles.Push(
+                handle ?? throw new InvalidOperationException($"Another process holds the lock {name}.")
+            );
     }
 
     private async Task SendHeartbeatsAsync()

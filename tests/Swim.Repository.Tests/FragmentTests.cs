@@ -57,7 +57,8 @@ public sealed partial class FragmentTests
             AllowUnusedFunctions + code,
             isService: true,
             hasWebPackage: true,
-            RestOfProgram
+            RestOfProgram,
+            page == "docs/locks.md" ? RepositoryFiles.Read("samples", "DatabaseLock", "DatabaseLock.cs") : ""
         );
     }
 

@@ -25,10 +25,15 @@ internal static class SnippetCompiler
         string.Concat(namespaces.Split(' ').Select(name => $"global using {name};"));
 
     /// <summary>Returns the compiled program, and fails the test if there is a warning.</summary>
-    public static byte[] Compile(string code, bool isService, bool hasWebPackage, string furtherSource = "")
+    public static byte[] Compile(
+        string code,
+        bool isService,
+        bool hasWebPackage,
+        params string[] furtherSources
+    )
     {
         var usings = GlobalUsings(isService ? $"{ConsoleUsings} {WebUsings}" : ConsoleUsings);
-        string[] sources = [code, usings, hasWebPackage ? WebPackage.GlobalUsings : "", furtherSource];
+        string[] sources = [code, usings, hasWebPackage ? WebPackage.GlobalUsings : "", .. furtherSources];
         var options = new CSharpCompilationOptions(
             OutputKind.ConsoleApplication,
             nullableContextOptions: NullableContextOptions.Enable

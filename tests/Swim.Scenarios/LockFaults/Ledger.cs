@@ -52,7 +52,7 @@ internal sealed class Ledger(string connectionString)
     /// <summary>The client's ports of the sessions in which a machine holds advisory locks.</summary>
     public Task<List<int>> PortsOfLocksAsync(string address) =>
         QueryAsync(
-            $"SELECT client_port FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory' AND client_addr = '{address}'",
+            $"SELECT DISTINCT client_port FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory' AND client_addr = '{address}'",
             row => row.GetInt32(0)
         );
 
