@@ -3,18 +3,32 @@ using System.Net.Sockets;
 
 namespace Swim.Host;
 
+/// <summary>How long an address is likely to last, the shortest first. Only IPv6 has other addresses than stable ones.</summary>
+internal enum AddressLife
+{
+    /// <summary>The system is giving it up, or has found that another machine has it.</summary>
+    Deprecated,
+
+    /// <summary>The system replaces it regularly for privacy (RFC 8981), so neither DNS nor a firewall knows it.</summary>
+    Temporary,
+
+    Stable,
+}
+
 /// <summary>An address of this machine.</summary>
 /// <param name="Address">The address.</param>
 /// <param name="Interface">The name of the network interface that has it; empty if the system does not tell.</param>
 /// <param name="ReachesSeeds">Whether the system sends from it to a seed.</param>
 /// <param name="IsDefault">Whether it sends from it by the default route.</param>
 /// <param name="IsDown">Whether its interface has no link.</param>
+/// <param name="Life">Stable if the system does not tell.</param>
 internal readonly record struct OwnAddress(
     IPAddress Address,
     string Interface,
     bool ReachesSeeds = false,
     bool IsDefault = false,
-    bool IsDown = false
+    bool IsDown = false,
+    AddressLife Life = AddressLife.Stable
 )
 {
     // Every machine with such software has the same address there.
@@ -55,16 +69,48 @@ internal readonly record struct OwnAddress(
         own.Where(one => !one.IsDown && !one.IsLinkLocal && one.IsWithin(within))
             .DistinctBy(one => one.Address)
             .GroupBy(one =>
-                (one.ReachesSeeds, !one.IsBridge || one.IsDefault, one.IsIPv4, one.IsPrivate, one.IsDefault)
+                (
+                    one.ReachesSeeds,
+                    !one.IsBridge || one.IsDefault,
+                    one.IsIPv4,
+                    one.Life,
+                    one.IsPrivate,
+                    one.IsDefault
+                )
             )
             .MaxBy(alike => alike.Key)
             ?.ToList()
         ?? [];
 
+    /// <summary>
+    /// The address that serves a route as well as its source does, and lasts longer; the source itself if there is none. Systems prefer to
+    /// send from a temporary address, so a route alone would hardly ever show a stable one.
+    /// </summary>
+    public static IPAddress LastingSource(
+        IReadOnlyList<OwnAddress> own,
+        IPAddress source,
+        IPAddress destination
+    ) =>
+        (
+            from used in own
+            where used.Address.Equals(source)
+            from other in own
+            where other.Life > used.Life && other.Interface == used.Interface
+            where !other.IsIPv4 && !other.IsLinkLocal && other.IsPrivate == used.IsPrivate
+            orderby other.Life descending, other.IsInNetworkOf(destination) descending, other.IsInNetworkOf(
+                source
+            ) descending
+            select other.Address
+        ).FirstOrDefault(source);
+
     public bool IsWithin(string? within) =>
         within is null ? !IPAddress.IsLoopback(Address)
         : AddressText.Network(within) is { } network ? network.Contains(Address)
         : Interface.Equals(within, StringComparison.OrdinalIgnoreCase);
+
+    // The network of an IPv6 link is the first 64 bits.
+    private bool IsInNetworkOf(IPAddress other) =>
+        other.GetAddressBytes().AsSpan().StartsWith(Address.GetAddressBytes().AsSpan(0, 8));
 
     private bool NameBeginsWith(string prefix) => Interface.StartsWith(prefix, StringComparison.Ordinal);
 }

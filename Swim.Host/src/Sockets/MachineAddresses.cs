@@ -18,13 +18,28 @@ internal static class MachineAddresses
 
     /// <summary>The addresses of all interfaces. Where a sandbox hides those, the routes still tell some.</summary>
     /// <exception cref="SwimStartException">The process has no handle left, so a list would lack addresses that the machine has.</exception>
-    public static IReadOnlyList<OwnAddress> List(IEnumerable<IPAddress> seeds)
+    public static IReadOnlyList<OwnAddress> List(IEnumerable<IPAddress> seeds) =>
+        List(
+            [.. OfInterfaces()],
+            seeds,
+            to => LocalAddress(to, socket => socket.Connect(to, AddressText.DefaultPort))
+        );
+
+    /// <summary>Marks the addresses that the routes use.</summary>
+    /// <param name="listed">The addresses of the interfaces.</param>
+    /// <param name="seeds">The addresses of the seeds.</param>
+    /// <param name="sourceOf">Gives the address from which the system sends to a destination; null without a route.</param>
+    public static IReadOnlyList<OwnAddress> List(
+        IReadOnlyList<OwnAddress> listed,
+        IEnumerable<IPAddress> seeds,
+        Func<IPAddress, IPAddress?> sourceOf
+    )
     {
         var (toSeeds, byDefault) = (Sources(seeds.Take(MaxSeeds)), Sources(Elsewhere));
 
         return
         [
-            .. OfInterfaces()
+            .. listed
                 .UnionBy(
                     toSeeds.Concat(byDefault).Select(source => new OwnAddress(source, "")),
                     own => own.Address
@@ -37,6 +52,14 @@ internal static class MachineAddresses
                     }
                 ),
         ];
+
+        // The source stays marked too, because AllowedNetworks or Advertise may exclude the lasting address.
+        List<IPAddress> Sources(IEnumerable<IPAddress> destinations) =>
+            [
+                .. destinations.SelectMany<IPAddress, IPAddress>(to =>
+                    sourceOf(to) is { } source ? [source, OwnAddress.LastingSource(listed, source, to)] : []
+                ),
+            ];
     }
 
     /// <summary>Where a node listens, and what it advertises at first. A port of 0 stands for that of its socket.</summary>
@@ -86,7 +109,8 @@ internal static class MachineAddresses
             options.Seeds.Select(seed => seed.Literal?.Address).OfType<IPAddress>()
         );
         var networks = new NetworkSet(options.AllowedNetworks);
-        var best = OwnAddress.Best(all.Where(own => networks.Allows(own.Address)), options.AdvertiseWithin);
+        var allowed = all.Where(own => networks.Allows(own.Address)).ToList();
+        var best = OwnAddress.Best(allowed, options.AdvertiseWithin);
         var refused = best.Count > 0 ? [] : OwnAddress.Best(all, options.AdvertiseWithin);
 
         // A machine without any address may get one yet, and a cluster on loopback needs none.
@@ -106,9 +130,16 @@ internal static class MachineAddresses
             $"must be an address, a network or an interface of this machine, but is '{options.AdvertiseWithin}'. It has {string.Join(", ", all)}"
         );
 
+        // Several stable addresses do not stop the start of a machine whose one private address is a passing one.
+        var ofAnyLife = OwnAddress.Best(allowed.Select(own => own with { Life = AddressLife.Stable }), null);
+
         // Seeds tell later which one it is.
         Bounds.Require(
-            best.Count < 2 || best[0].IsBridge || options.AdvertiseWithin is not null || hasSeeds,
+            best.Count < 2
+                || ofAnyLife.Count < 2
+                || best[0].IsBridge
+                || options.AdvertiseWithin is not null
+                || hasSeeds,
             nameof(options.AdvertiseEndPoint),
             $"must be set when listening on {options.BindEndPoint.Address}, because this machine has several addresses: {string.Join(", ", best)}. Choose the one that the other members can reach"
         );
@@ -116,12 +147,30 @@ internal static class MachineAddresses
         return best.Count > 0 ? best[0].Address : IPAddress.Loopback;
     }
 
-    // Some kinds of interfaces do not say whether they are up.
-    private static IEnumerable<OwnAddress> OfInterfaces() =>
-        from network in Interfaces()
-        let isUp = network.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
-        from unicast in network.GetIPProperties().UnicastAddresses
-        select new OwnAddress(unicast.Address, network.Name, IsDown: !isUp);
+    private static IEnumerable<OwnAddress> OfInterfaces()
+    {
+        var lives = new AddressLives(OperatingSystem.IsLinux() ? ReadIPv6Table() : []);
+
+        // Some kinds of interfaces do not say whether they are up.
+        return from network in Interfaces()
+            let isUp = network.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
+            from unicast in network.GetIPProperties().UnicastAddresses
+            select new OwnAddress(unicast.Address, network.Name, IsDown: !isUp, Life: lives.Of(unicast));
+    }
+
+    // The file is missing without IPv6, and a sandbox may hide it.
+    private static string[] ReadIPv6Table()
+    {
+        try
+        {
+            return File.ReadAllLines("/proc/net/if_inet6");
+        }
+        catch (Exception exception) when (TextFile.IsFault(exception))
+        {
+            ThrowIfShortage(exception);
+            return [];
+        }
+    }
 
     private static NetworkInterface[] Interfaces()
     {
@@ -136,13 +185,6 @@ internal static class MachineAddresses
             return [];
         }
     }
-
-    private static List<IPAddress> Sources(IEnumerable<IPAddress> destinations) =>
-        [
-            .. destinations
-                .Select(to => LocalAddress(to, socket => socket.Connect(to, AddressText.DefaultPort)))
-                .OfType<IPAddress>(),
-        ];
 
     private static IPAddress? LocalAddress(IPAddress like, Action<Socket> prepare)
     {
