@@ -112,6 +112,33 @@ public sealed class ReadmeTests
         ]);
     }
 
+    [Theory]
+    [InlineData("Config::new_lan", "SwimConfig.FocaLan")]
+    [InlineData("State::Down", "SwimConfig.DownIsFinal")]
+    public void What_gives_the_behaviour_of_foca_is_in_the_table(string name, string member) =>
+        Assert.Contains(member, RowOf(name).Members);
+
+    [Theory, InlineData("DataSent"), InlineData("DataReceived"), InlineData("ProbeFailed")]
+    public void A_notification_that_the_table_calls_absent_is_absent(string name)
+    {
+        Assert.Empty(RowOf($"Notification::{name}").Members);
+        Assert.DoesNotContain(name, Enum.GetNames<SwimEventKind>());
+    }
+
+    [Fact]
+    public void The_table_gives_the_longest_time_for_which_a_Down_member_is_kept()
+    {
+        var days = Regex.Match(RowOf("Config::remove_down_after").Note, @"FromDays\((\d+)\)").Groups[1];
+        var longest = TimeSpan.FromDays(int.Parse(days.ValueSpan));
+        TimeSpan[] refused = [longest + TimeSpan.FromTicks(1), TimeSpan.MaxValue, Timeout.InfiniteTimeSpan];
+
+        Assert.Empty((SwimConfig.Simple() with { RemoveDownAfter = longest }).Faults());
+        Assert.All(
+            refused,
+            time => Assert.Single((SwimConfig.Simple() with { RemoveDownAfter = time }).Faults())
+        );
+    }
+
     [Fact]
     public void Every_operation_is_a_member_of_the_instance()
     {
@@ -189,4 +216,7 @@ public sealed class ReadmeTests
         Offenders.AssertNone(types.Where(type => !listed.Contains(type)));
         Assert.Contains("SwimConfig", types);
     }
+
+    private static ApiRow RowOf(string name) =>
+        Assert.Single(ApiTable.Below(Foca), row => row.Names.Contains(name));
 }
