@@ -24,6 +24,10 @@ await using (var bob = SwimNode.Start(Options(alice.LocalEndPoint), new Messages
     Console.WriteLine($"alice sees bob: {alice.Members.Single().Identity == bob.Identity}");
     Console.WriteLine($"bob sees alice: {bob.Members.Single().Identity == alice.Identity}");
 
+    var saved = System.Text.Json.JsonSerializer.Serialize(bob.Members, Shop.Default.Members);
+    var restored = System.Text.Json.JsonSerializer.Deserialize(saved, Shop.Default.Members)!;
+    Console.WriteLine($"alice is read back from JSON: {restored[0].Identity == alice.Identity}");
+
     await bob.BroadcastAsync(Encoding.UTF8.GetBytes("hello"), deadline.Token);
     Console.WriteLine($"alice hears {await messages.First.WaitAsync(deadline.Token)}");
 
@@ -129,6 +133,7 @@ internal sealed record Order(int Count);
 
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(int))]
+[JsonSerializable(typeof(IReadOnlyList<MemberRecord<NodeIdentity>>), TypeInfoPropertyName = "Members")]
 internal sealed partial class Shop : JsonSerializerContext;
 
 internal sealed class Prices : IMessageHandler

@@ -53,6 +53,8 @@ public sealed class ArchitectureTests
         "System.Memory",
         "System.Numerics.Vectors",
         "System.Runtime",
+        // The core uses only an attribute of it, which a test below checks.
+        "System.Text.Json",
     ];
 
     [Fact]
@@ -93,6 +95,16 @@ public sealed class ArchitectureTests
     [Fact]
     public void The_core_references_nothing_that_can_do_io() =>
         Offenders.AssertNone(ReferencesOf(typeof(Core.State<>).Assembly).Except(Pure));
+
+    [Fact]
+    public void The_core_uses_only_attributes_of_the_serializer() =>
+        Offenders.AssertNone(
+            from use in TypeUses.In(typeof(Core.State<>).Assembly)
+            where
+                use.Used.Assembly.GetName().Name == "System.Text.Json"
+                && !use.Used.IsSubclassOf(typeof(Attribute))
+            select use.ToString()
+        );
 
     [Fact]
     public void The_facade_references_the_core_and_the_base_class_library_only() =>

@@ -13,10 +13,9 @@ public sealed class OutsideWorldTests
             "Swim.Aspire.Hosting/.",
             "Swim.CSharp/Identity",
             "Swim.Cli/Agent",
+            // Its generated JSON code lists all types that an endpoint has.
+            "Swim.Foca/.",
             "Swim.Host/Sockets",
-            // Their generated JSON code lists all types that an identity has.
-            "Swim.Partitioning/Jobs",
-            "Swim.Partitioning/Leases",
             // It catches the error for a name that DNS does not know.
             "Swim.ServiceDiscovery/.",
         ],

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Serialization;
 
 namespace Swim;
 
@@ -15,6 +16,7 @@ namespace Swim;
 /// without stored state. An IPv6 scope is not part of the identity, because it has a meaning on only one
 /// machine.
 /// </remarks>
+[JsonConverter(typeof(SwimValueJsonConverterFactory))]
 public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeIdentity>
 {
     // The address as sixteen bytes, big-endian; IPv4 in its IPv6-mapped form.

@@ -8,7 +8,8 @@ namespace Swim;
 /// <see cref="NodeIdentity.TryParse"/>.
 /// </summary>
 /// <remarks>
-/// Without the converter, System.Text.Json throws when it serializes the identity's IP address.
+/// An identity has this format without the converter too, unless the options have a converter for IP
+/// addresses or endpoints.
 /// </remarks>
 public sealed class NodeIdentityJsonConverter : JsonConverter<NodeIdentity>
 {
@@ -29,5 +30,23 @@ public sealed class NodeIdentityJsonConverter : JsonConverter<NodeIdentity>
     {
         ArgumentNullException.ThrowIfNull(writer);
         writer.WriteStringValue(value.ToString());
+    }
+
+    /// <summary>Reads an identity from the key of a dictionary.</summary>
+    public override NodeIdentity ReadAsPropertyName(
+        ref Utf8JsonReader reader,
+        Type typeToConvert,
+        JsonSerializerOptions options
+    ) => Read(ref reader, typeToConvert, options);
+
+    /// <summary>Writes an identity as the key of a dictionary.</summary>
+    public override void WriteAsPropertyName(
+        Utf8JsonWriter writer,
+        NodeIdentity value,
+        JsonSerializerOptions options
+    )
+    {
+        ArgumentNullException.ThrowIfNull(writer);
+        writer.WritePropertyName(value.ToString());
     }
 }

@@ -41,9 +41,10 @@ type Accuser<'TIdentity>
     override _.ToString() = String.Concat(box identity, "")
 
 // R2.1
+// The setters of CLIMutable are for generated JSON readers, which ignore the constructor of a struct and would read only default values.
 /// An entry of the membership table: the identity, status and incarnation of one member, as another member
 /// knows them. Members spread changes by sending each other these records. Corresponds to foca's `Member`.
-[<Struct; IsReadOnly; NoComparison>]
+[<Struct; IsReadOnly; CLIMutable; NoComparison>]
 type MemberRecord<'TIdentity> =
     {
         /// The identity of the member that the record describes.

@@ -1,6 +1,7 @@
 namespace Swim
 
 open System
+open System.Text.Json.Serialization
 
 // R17
 /// The kind of a shared item: metadata, a state, an event or an answer.
@@ -62,7 +63,9 @@ type SharedItem<'TIdentity>
     /// receiver can request the content.
     member _.IsNotice = content.Length < length
 
+    // Each notice has a notice in turn, so a serializer would never end.
     /// Returns a copy of the item without its content.
+    [<JsonIgnore>]
     member item.Notice =
         if length = 0 then
             item

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Swim.Host;
 
 /// <summary>A preset for the timing parameters of the membership protocol.</summary>
@@ -217,6 +219,7 @@ public sealed class SwimOptions
     /// A callback that changes the <see cref="SwimNodeOptions"/> after all other settings were applied. Use
     /// it for options that this class does not have. It can be set only in code.
     /// </summary>
+    [JsonConverter(typeof(SwimCallbackJsonConverter<Func<SwimNodeOptions, SwimNodeOptions>>))]
     public Func<SwimNodeOptions, SwimNodeOptions>? ConfigureNode { get; set; }
 
     /// <summary>

@@ -1,4 +1,6 @@
+using System.ComponentModel;
 using System.Net;
+using System.Text.Json.Serialization;
 
 namespace Swim.Host;
 
@@ -13,6 +15,15 @@ public sealed record SeedAddress
 
     private SeedAddress(string host, int port, IPEndPoint? literal) =>
         (Host, Port, Literal) = (host, port, literal);
+
+    /// <summary>Creates a seed from the values of its properties, as System.Text.Json does when it reads them.</summary>
+    /// <param name="host">The host, as <see cref="Host"/> has it.</param>
+    /// <param name="port">The port, as <see cref="Port"/> has it.</param>
+    /// <exception cref="FormatException"><see cref="Parse"/> refuses the seed.</exception>
+    [JsonConstructor]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public SeedAddress(string host, int port)
+        : this(Parse(port == 0 ? host : $"{host}:{port}")) { }
 
     /// <summary>The DNS name or IP address of the seed.</summary>
     public string Host { get; }

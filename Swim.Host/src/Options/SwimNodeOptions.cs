@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Recording;
@@ -28,6 +29,7 @@ public sealed partial record SwimNodeOptions
     /// machine reaches the seeds, and follows changes of that address, unless <see cref="AdvertiseEndPoint"/>
     /// is set.
     /// </remarks>
+    [JsonConverter(typeof(SwimValueJsonConverterFactory))]
     public required IPEndPoint BindEndPoint { get; init; }
 
     /// <summary>
@@ -38,6 +40,7 @@ public sealed partial record SwimNodeOptions
     /// Set it behind NAT, or when the node listens on a wildcard address on a machine with several addresses.
     /// Port 0 means the port that the node listens on.
     /// </remarks>
+    [JsonConverter(typeof(SwimValueJsonConverterFactory))]
     public IPEndPoint? AdvertiseEndPoint { get; init; }
 
     /// <summary>
@@ -72,6 +75,7 @@ public sealed partial record SwimNodeOptions
     /// sends nothing there. Its own address must be within the ranges. IPv4 and IPv6 need separate ranges.
     /// Give all members the same list.
     /// </remarks>
+    [JsonConverter(typeof(SwimValueJsonConverterFactory))]
     public IReadOnlyList<IPNetwork> AllowedNetworks { get; init; } = [];
 
     /// <summary>
@@ -138,6 +142,7 @@ public sealed partial record SwimNodeOptions
     /// The handlers that answer cluster queries, by query name. Every node answers <c>ping</c> without a
     /// handler.
     /// </summary>
+    [JsonConverter(typeof(SwimCallbackJsonConverter<IReadOnlyDictionary<string, QueryHandler>>))]
     public IReadOnlyDictionary<string, QueryHandler> QueryHandlers { get; init; } =
         ReadOnlyDictionary<string, QueryHandler>.Empty;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Host;
@@ -97,7 +98,10 @@ public sealed record PageReport(PageMember Member, JsonElement Content)
 /// <summary>A member as a dashboard page shows it: its address and its name.</summary>
 /// <param name="EndPoint">The address of the member.</param>
 /// <param name="Name">The name of the member, or null if it has none.</param>
-public sealed record PageMember(IPEndPoint EndPoint, string? Name)
+public sealed record PageMember(
+    [property: JsonConverter(typeof(SwimValueJsonConverterFactory))] IPEndPoint EndPoint,
+    string? Name
+)
 {
     /// <summary>
     /// Creates the page's representation of a member, with the name that the snapshot has for it.

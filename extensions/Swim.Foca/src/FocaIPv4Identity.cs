@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Serialization;
 
 namespace Swim.Foca;
 
@@ -9,6 +10,7 @@ namespace Swim.Foca;
 /// A compact member identity for IPv4 networks, compatible with foca's example <c>identity_golf</c>: a
 /// <c>SocketAddrV4</c>, and a <c>u16</c> generation that foca calls the bump.
 /// </summary>
+[JsonConverter(typeof(SwimFocaJsonConverterFactory))]
 public readonly struct FocaIPv4Identity : IIdentity<FocaIPv4Identity>
 {
     private readonly uint _octets;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Text.Json.Serialization;
 
 namespace Swim.Foca;
 
@@ -8,6 +9,7 @@ namespace Swim.Foca;
 /// <c>SocketAddr</c>, and a <c>u64</c> generation that foca calls the bump. It is a good default for
 /// services.
 /// </summary>
+[JsonConverter(typeof(SwimFocaJsonConverterFactory))]
 public readonly struct FocaIdentity : IIdentity<FocaIdentity>
 {
     private readonly SocketAddress _address;

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.Host;
 
@@ -18,6 +19,7 @@ public sealed class ReadinessOptions
     /// if none has such a tag. With <c>_ => false</c>, the instance is always ready. The check of
     /// <c>AddHealthChecks().AddSwim()</c> never counts.
     /// </remarks>
+    [JsonConverter(typeof(SwimCallbackJsonConverter<Func<HealthCheckRegistration, bool>>))]
     public Func<HealthCheckRegistration, bool>? Predicate { get; set; }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Swim.ServiceDiscovery;
@@ -20,5 +21,6 @@ public sealed class SwimServiceEndpointProviderOptions
     /// <remarks>
     /// Return true if the server's certificate is for <c>catalog</c> and not for <c>10.0.0.5</c>.
     /// </remarks>
+    [JsonIgnore]
     public Func<ServiceEndpoint, bool> ShouldApplyHostNameMetadata { get; set; } = _ => false;
 }

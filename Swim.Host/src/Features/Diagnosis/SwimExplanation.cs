@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization;
 
 namespace Swim.Host;
 
@@ -19,6 +20,7 @@ public sealed class SwimExplanation
     ) => (Member, Cause, Summary, Hints, Steps) = (member, trouble.Cause, trouble.Text, hints, steps);
 
     /// <summary>The address of the member that the explanation is about.</summary>
+    [JsonConverter(typeof(SwimValueJsonConverterFactory))]
     public IPEndPoint Member { get; }
 
     /// <summary>The most likely cause of the member's latest failure or suspicion.</summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization;
 
 namespace Swim.Host;
 
@@ -20,7 +21,7 @@ public sealed record SwimHint(
     SwimHintKind Kind,
     DateTimeOffset Since,
     NodeIdentity Observer,
-    IPEndPoint Member,
+    [property: JsonConverter(typeof(SwimValueJsonConverterFactory))] IPEndPoint Member,
     string Text
 )
 {

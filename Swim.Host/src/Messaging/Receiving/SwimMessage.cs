@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Host;
@@ -113,6 +114,7 @@ public sealed class SwimMessage
     public IReadOnlyList<KeyValuePair<string, string?>> Baggage => MessageTracing.ReadBaggage(Trace.Baggage);
 
     /// <summary>For a call, a token that is cancelled when the caller no longer waits: it timed out, cancelled or is gone.</summary>
+    [JsonIgnore]
     public CancellationToken CallAborted { get; internal set; }
 
     internal TraceHeaders Trace { get; init; } = TraceHeaders.None;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.Configuration;
 using Swim.Core.Leases;
 using Swim.Host;
@@ -160,6 +161,7 @@ public sealed class ClusterJobOptions
     /// cancelled because its lock was lost. Such a run is retried after <see cref="SettleTime"/>, and so is a
     /// run whose callback has thrown. For a leader, the lock is held for the whole leadership.
     /// </remarks>
+    [JsonConverter(typeof(SwimCallbackJsonConverter<Func<JobRun, CancellationToken, ValueTask<JobLock?>>>))]
     public Func<JobRun, CancellationToken, ValueTask<JobLock?>>? AcquireLock { get; set; }
 
     /// <summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Swim.Partitioning;
 
 /// <summary>
@@ -54,6 +56,7 @@ public sealed class Leadership : IDisposable
     public long Number { get; }
 
     /// <summary>A token that is cancelled when this instance stops being the leader.</summary>
+    [JsonIgnore]
     public CancellationToken Ended { get; }
 
     /// <summary>

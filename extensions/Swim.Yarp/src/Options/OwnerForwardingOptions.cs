@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using Swim.Host;
+
 namespace Swim.Yarp;
 
 /// <summary>How requests are forwarded to the owners of their keys.</summary>
@@ -16,6 +19,7 @@ public sealed class OwnerForwardingOptions
     public string? Address { get; set; }
 
     /// <summary>Changes the handler that connects to owners, for example to trust their certificates.</summary>
+    [JsonConverter(typeof(SwimCallbackJsonConverter<Action<SocketsHttpHandler>>))]
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
 
     /// <summary>
