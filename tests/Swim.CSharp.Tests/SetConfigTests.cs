@@ -30,6 +30,20 @@ public sealed class SetConfigTests
     }
 
     [Fact]
+    public void A_change_of_DownIsFinal_is_refused_by_its_name()
+    {
+        var before = SwimConfig.Simple();
+        var instance = new Driver(before).Instance;
+
+        var exception = Assert.Throws<SwimException>(() =>
+            instance.SetConfig(before with { DownIsFinal = !before.DownIsFinal })
+        );
+
+        Assert.Equal(SwimError.InvalidConfig, exception.Error);
+        Assert.Contains(nameof(SwimConfig.DownIsFinal), exception.Message);
+    }
+
+    [Fact]
     public void Fan_out_and_transmissions_hold_from_now_on()
     {
         var driver = new Driver().Knowing(Crowd(first: 2, count: 9));

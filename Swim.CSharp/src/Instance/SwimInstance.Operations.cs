@@ -293,8 +293,8 @@ public sealed partial class SwimInstance<TIdentity>
     /// changes are allowed.
     /// </summary>
     /// <param name="config">
-    /// The new parameters, with the current <see cref="SwimConfig.ProbePeriod"/> and
-    /// <see cref="SwimConfig.ProbeRtt"/>, and without a periodic setting that is off now.
+    /// The new parameters, with the current <see cref="SwimConfig.ProbePeriod"/>, <see cref="SwimConfig.ProbeRtt"/>
+    /// and <see cref="SwimConfig.DownIsFinal"/>, and without a periodic setting that is off now.
     /// </param>
     /// <exception cref="ArgumentException">A field is out of bounds; the message names it and its bound.</exception>
     /// <exception cref="SwimException">
@@ -310,7 +310,7 @@ public sealed partial class SwimInstance<TIdentity>
         {
             throw new SwimException(
                 SwimError.InvalidConfig,
-                "ProbePeriod and ProbeRtt cannot change, and periodic settings cannot be switched on, while the member runs."
+                "ProbePeriod, ProbeRtt and DownIsFinal cannot change, and periodic settings cannot be switched on, while the member runs."
             );
         }
 
