@@ -105,19 +105,22 @@ type Event<'Id when 'Id: equality> =
         peer: 'Id
     // R17
     /// Requests that the local member publish its metadata, the value of a key, or an event to all members.
+    /// The state keeps the buffer of the content and makes no copy, so do not change or reuse that buffer.
     | Share of
         /// Whether a `Share` event publishes metadata, a state or an event.
         itemKind: SharedItemKind *
         /// The key of the state, or the name of the event, that `Share` publishes.
         name: string *
-        /// The bytes that a `Share` or `AnswerEvent` event sends.
+        /// The bytes that a `Share` or `AnswerEvent` event sends. They are not copied, and must not change
+        /// afterwards.
         content: Payload
     // R17.3
     /// Requests that the local member send an answer to the member that published a shared event.
     | AnswerEvent of
         /// The shared event that an `AnswerEvent` answers.
         asked: SharedItem<'Id> *
-        /// The bytes that a `Share` or `AnswerEvent` event sends.
+        /// The bytes that a `Share` or `AnswerEvent` event sends. They are not copied, and must not change
+        /// afterwards.
         content: Payload
     // R9.6
     /// Reports that the broadcast handler has judged every custom broadcast of the last packet, so that the
