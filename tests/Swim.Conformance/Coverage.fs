@@ -123,6 +123,10 @@ let private ofBothOrders =
             step.Operator = "Suspect"
             || (step.Operator = "Ping"
                 && step.Before.Mem |> Map.exists (fun _ record -> record.Status = "suspect"))
+        "R12.15",
+        fun step ->
+            receives step (fun packet -> isForUs step packet && isBuried step packet)
+            && sends "announce" step
     ]
 
 let private ofFocasOrder =

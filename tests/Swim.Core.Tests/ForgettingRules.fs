@@ -21,14 +21,17 @@ let private tombstoneTests =
     [
         testCase "R12.7 a delayed packet does not bring back a forgotten member"
         <| fun () ->
+            // One that cannot renew stays out too, but it is asked (R12.15).
+            let two = Given.renewablePeer 2
+            let alive, down = MemberRecord.alive two 0us, MemberRecord.down two 0us
             let core = forgottenWith Given.final two
             let older = { two with Generation = 0 }
 
             let words =
                 [
-                    Given.apply [ Given.alive 2; Given.suspect 2; Given.down 2; MemberRecord.alive two 9us ]
+                    Given.apply [ alive; MemberRecord.suspect two 0us; down; MemberRecord.alive two 9us ]
                     Given.apply [ MemberRecord.alive older 0us; MemberRecord.down older 0us ]
-                    Given.fromWith [ Given.alive 2 ] (Given.peer 3) Message.gossip
+                    Given.fromWith [ alive ] (Given.peer 3) Message.gossip
                     Given.from two Message.gossip
                     Given.from two (Message.ping 1u)
                     Given.from older (Message.ping 1u)
@@ -40,6 +43,7 @@ let private tombstoneTests =
 
         testCase "R12.7 a forgotten member is told that it is Down if NotifyDownMembers"
         <| fun () ->
+            let two = Given.renewablePeer 2
             let core = forgottenWith Given.notifying two
 
             Expect.equal

@@ -22,6 +22,7 @@ let private all =
             RefutationRules.tests
             AddressClaimRules.tests
             ForgettingRules.tests
+            ReadmissionRules.tests
             ConfirmationRules.tests
             LocalHealthRules.tests
             RollCallRules.tests

@@ -37,7 +37,7 @@ CONSTANTS
     Backdates   \* restarts with a clock behind: the first generation again
 
 ASSUME Fix \subseteq {"R12.1", "R12.2", "R12.3", "R12.4", "R12.5", "R12.6", "R12.7",
-                      "R12.8", "R12.9", "R12.11", "R12.12", "R12.14",
+                      "R12.8", "R12.9", "R12.11", "R12.12", "R12.14", "R12.15",
                       "R13.1", "R13.2", "R13.3", "R13.4", "R13.5", "R13.6", "R13.7"}
 
 On(amendment) == amendment \in Fix
@@ -352,13 +352,44 @@ TurnUndead(me, receiver) ==
     IN Packet(me, "turnundead", receiver,
               IF CanRefute /\ On("R13.4") THEN [NoUpdates EXCEPT ![receiver.a] = reason] ELSE NoUpdates)
 
+(* R12.15: whether an identity that was Down at this incarnation can pass  *)
+(* its tombstone neither by renewing nor by refuting.                      *)
+(* Readmission.hasNoOtherWay                                               *)
+HasNoOtherWay(me, address, incarnation) ==
+    By(me, "R12.15") /\ address \notin Renewable /\ (~CanRefute \/ incarnation = MaxInc)
+
+(* R12.15: whether exactly this identity has such a tombstone.             *)
+(* Readmission.mayBeReused                                                 *)
+MayBeReused(me, id) ==
+    me.tomb[id.a] # NoTomb /\ me.tomb[id.a].g = id.g /\ HasNoOtherWay(me, id.a, me.tomb[id.a].i)
+
+(* R12.15: a sender that may have reused its identity is asked whether it  *)
+(* takes part, unless it says that it left.  Readmission.askSender         *)
+AskSender(step, packet) ==
+    LET me == step.state
+        said == packet.ups[packet.src.a]
+        ack == IF packet.k = "ping" THEN {Packet(me, "data", packet.src, me.up)} ELSE {}
+    IN IF me.conn = "defunct" \/ (said.st = "down" /\ said.g = packet.src.g) THEN step
+       ELSE Put(step, {Packet(me, "announce", packet.src, NoUpdates)} \cup ack)
+
+(* R12.15: so is the first such member that the updates call active.       *)
+(* Readmission.askRumoured                                                 *)
+AskRumoured(step, order, updates) ==
+    LET me == step.state
+        Subject(position) == [a |-> order[position], g |-> updates[order[position]].g]
+        found == {j \in 1 .. Len(order) :
+                    order[j] # me.id.a /\ IsActive(updates[order[j]]) /\ MayBeReused(me, Subject(j))}
+    IN IF me.conn = "defunct" \/ found = {} THEN step
+       ELSE Put(step, {Packet(me, "announce", Subject(CHOOSE j \in found : \A k \in found : j <= k), NoUpdates)})
+
 (* R9.4, R12.4: the sender is not active here.  Receiving.distrust *)
 Distrust(step, packet) ==
     LET isTurnUndead == packet.k = "turnundead"
         obeyed == IF isTurnUndead THEN Obey(step, packet.ups) ELSE step
         mayAnswer == IF By(step.state, "R12.4") THEN ~isTurnUndead \/ Moved(step.state, obeyed.state) ELSE TRUE
         isSilent == By(step.state, "R12.6") /\ obeyed.state.left
-    IN IF mayAnswer /\ ~isSilent
+    IN IF mayAnswer /\ MayBeReused(obeyed.state, packet.src) THEN AskSender(obeyed, packet)
+       ELSE IF mayAnswer /\ ~isSilent
        THEN Put(obeyed, {TurnUndead(obeyed.state, packet.src)})
        ELSE obeyed
 
@@ -423,7 +454,8 @@ ReceiveInOrder(me, packet, order) ==
     LET isAnnounce == packet.k = "announce"
         isForUs == packet.dst = me.id \/ (isAnnounce /\ packet.dst.a = me.id.a)
         namesUs == packet.to.a = me.id.a
-        mayReturn == isAnnounce /\ packet.src.a \notin Renewable
+        mayReturn == \/ isAnnounce /\ packet.src.a \notin Renewable
+                     \/ packet.k = "feed" /\ MayBeReused(me, packet.src)
         sender == Rec(packet.src.g, packet.si, "alive")
         heard == Update(Start(me), packet.src.a, sender, TRUE, mayReturn, FALSE)
     IN IF packet.src.a = me.id.a THEN Start(me)
@@ -431,7 +463,7 @@ ReceiveInOrder(me, packet, order) ==
        ELSE IF namesUs THEN Start(me)
        ELSE IF ~Knows(heard.state, packet.src) THEN Distrust(heard, packet)
        ELSE IF CanRefute /\ packet.k = "turnundead" THEN HandleTurnUndead(heard, packet)
-       ELSE Answer(Acknowledge(ApplyMany(heard, order, packet.ups), packet.dst), packet)
+       ELSE Answer(Acknowledge(AskRumoured(ApplyMany(heard, order, packet.ups), order, packet.ups), packet.dst), packet)
 
 Receive(me, packet) == ReceiveInOrder(me, packet, ByAddress)
 
@@ -466,12 +498,14 @@ Expire(me, timer) ==
             ELSE Start(me)    \* scheduled again (R12.11)
        ELSE IF known.st # "none" THEN Tell(plain) ELSE Start(fired)
 
-(* R7.6, R12.7: a Down member is forgotten.  Forgetting.forget *)
+(* R7.6, R12.7: a Down member is forgotten.  R12.15: so is the update about *)
+(* it, if it may reuse its identity.  Forgetting.forget                    *)
 Forget(me, timer) ==
     LET known == me.mem[timer.a]
         fired == [me EXCEPT !.rem = @ \ {timer}]
     IN Start(IF known.st = "down" /\ known.g = timer.g /\ known.i = timer.i
              THEN [fired EXCEPT !.mem[timer.a] = None,
+                                !.up[timer.a] = IF HasNoOtherWay(me, timer.a, timer.i) /\ @.g = timer.g THEN None ELSE @,
                                 !.tomb[timer.a] = IF By(me, "R12.7") THEN [g |-> timer.g, i |-> timer.i] ELSE NoTomb]
              ELSE fired)
 

@@ -69,7 +69,7 @@ public sealed partial class SwimInstance<TIdentity>
     /// </summary>
     /// <remarks>
     /// The member renews its identity if the identity type supports that. Otherwise it keeps the identity,
-    /// which other members accept once they have forgotten it.
+    /// which other members accept once they have forgotten it. It suffices to announce to one of them.
     /// </remarks>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
     /// <exception cref="SwimException"><see cref="SwimError.NotUndead"/>: this member is not Defunct.</exception>

@@ -69,6 +69,7 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "SuspectsAreTold" "R12.14" SendChecks.suspectsAreTold
             named "LeavingIsDisseminated" "R6.1" SendChecks.leavingIsDisseminated
             named "DownSendersAreTold" "R12.4" SendChecks.downSendersAreTold
+            named "TheForgottenAreAsked" "R12.15" SendChecks.theForgottenAreAsked
             named "EachPeriodProbes" "R7.2" TimerChecks.eachPeriodProbes
             named "HelpersAreAsked" "R7.3" TimerChecks.helpersAreAsked
             named "OnlyAnswersAnswer" "R7.4" TimerChecks.onlyAnswersAnswer

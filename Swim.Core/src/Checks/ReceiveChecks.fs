@@ -55,8 +55,20 @@ module internal ReceiveChecks =
         | ValueSome stone -> seen.Rules.Identities.WinsAddressConflict(stone.Identity, identity)
         | ValueNone -> false
 
+    /// R12.15: whether this state has a tombstone of exactly this identity, which can neither renew nor refute its Down.
+    let mayBeReused (seen: Observation<'Id>) (state: State<'Id>) (identity: 'Id) : bool =
+        RuleEdition.hasReadmission state.RuleEdition
+        && Tombstones.tryFind seen.Rules.Identities identity state.Tombstones
+           |> ValueOption.exists (fun stone ->
+               same seen stone.Identity identity
+               && (Observation.downIsFinal seen || stone.Incarnation = UInt16.MaxValue)
+               && (seen.Rules.Identities.Renew identity).IsNone)
+
     let private mayReturn (seen: Observation<'Id>) (header: PacketHeader<'Id>) =
-        (header.Kind = MessageKind.Announce) && (seen.Rules.Identities.Renew header.Source).IsNone
+        match header.Kind with
+        | MessageKind.Announce -> (seen.Rules.Identities.Renew header.Source).IsNone
+        | MessageKind.Feed -> mayBeReused seen seen.Before header.Source
+        | _ -> false
 
     /// R9.4: whether the packet's sender is active once the packet is received.
     let isFromActive (seen: Observation<'Id>) (header: PacketHeader<'Id>) : bool =

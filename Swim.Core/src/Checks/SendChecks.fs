@@ -262,7 +262,8 @@ module internal SendChecks =
         || not (forAllPackets seen (fun packet -> not (packet.Header.Kind = MessageKind.Gossip)))
 
     /// R9.4, R12.4: a sender that is Down here is told so, unless it sent a TurnUndead that gave us neither another
-    /// identity nor another incarnation, or is a stranger whose packet has less room than the reason (R18.4).
+    /// identity nor another incarnation, or is a stranger whose packet has less room than the reason (R18.4), or may have
+    /// reused its identity (R12.15).
     let downSendersAreTold (seen: Observation<'Id>) =
         match ReceiveChecks.packet seen with
         | ValueSome packet when
@@ -276,8 +277,32 @@ module internal SendChecks =
             let isTold =
                 seen.Rules.Config.NotifyDownMembers
                 && not seen.Before.HasLeft
+                && not (ReceiveChecks.mayBeReused seen seen.Before packet.Header.Source)
                 && (not (packet.Header.Kind = MessageKind.TurnUndead) || isRenewed)
 
             sends seen packet.Header.Source Message.turnUndead = isTold
             || (isTold && StrangerChecks.hasNoRoomForRecord seen packet)
+        | _ -> true
+
+    /// R12.15: a sender that may have reused its identity is asked, unless we are Defunct or it says that it is Down. Its Announce
+    /// or Feed readmits it instead, and R12.4 decides about its TurnUndead.
+    let theForgottenAreAsked (seen: Observation<'Id>) =
+        match ReceiveChecks.packet seen with
+        | ValueSome packet when
+            ReceiveChecks.isForUs seen packet.Header
+            && ReceiveChecks.mayBeReused seen seen.Before packet.Header.Source
+            && not (ReceiveChecks.isFromActive seen packet.Header)
+            && packet.Header.Kind <> MessageKind.TurnUndead
+            ->
+            let source = packet.Header.Source
+
+            let isItsDown (record: MemberRecord<'Id>) =
+                not record.IsActive && same seen record.Identity source
+
+            let isDue =
+                seen.After.Connection <> ConnectionState.Defunct
+                && not (Seq.exists isItsDown packet.Updates)
+
+            sends seen source Message.announce = isDue
+            || (isDue && StrangerChecks.hasNoRoomForRecord seen packet)
         | _ -> true

@@ -59,7 +59,8 @@ module internal SyncChecks =
                 packet.Digest = 0UL)
 
     /// R16.3: a sync tells what we know: of a member that is Down in our view alone that it is active, and of a
-    /// forgotten one that it is Down. R14.9: around a partition it tells a Down as a suspicion.
+    /// forgotten one that it is Down. R14.9: around a partition it tells a Down as a suspicion. R12.15: of a member that
+    /// may have reused its identity it tells only what that member can refute.
     let syncsTellWhatIsKnown (seen: Observation<'Id>) =
         let members = seen.After.Members
 
@@ -72,7 +73,14 @@ module internal SyncChecks =
         let isKnown (record: MemberRecord<'Id>) =
             let position = MemberTable.find seen.Rules.Identities record.Identity members
 
-            if position < 0 then
+            let mayBeReused =
+                Tombstones.tryFind seen.Rules.Identities record.Identity seen.After.Tombstones
+                |> ValueOption.exists (fun stone -> ReceiveChecks.mayBeReused seen seen.After stone.Identity)
+
+            if mayBeReused then
+                record.Status = MemberStatus.Suspect
+                || not (record.IsActive || record.HasLeft || Observation.downIsFinal seen)
+            elif position < 0 then
                 record = asTold (MemberRecord.down record.Identity record.Incarnation)
                 && (Tombstones.tryFind seen.Rules.Identities record.Identity seen.After.Tombstones).IsSome
             elif members.Rows[position].Remarks.IsOurViewAlone then

@@ -1,19 +1,26 @@
 namespace Swim.Core
 
-/// The rules that a member has. Only the replay of an earlier release's recording has older ones.
+/// The rules that a member has. Only the replay of an earlier release's recording has older ones, which have higher numbers.
 type internal RuleEdition =
     /// All rules.
     | Current = 0uy
-    /// All rules, except that a `SyncRecords` always names a member that is Down in our view alone as Alive (R16.3).
-    | SecondRollCall = 1uy
+    /// All rules except R12.15, so only an `Announce` lifts the tombstone of an identity that cannot renew.
+    | NoReadmission = 1uy
+    /// In addition, a `SyncRecords` always names a member that is Down in our view alone as Alive (R16.3).
+    | SecondRollCall = 2uy
     /// In addition, R14.10 and R14.11 are off, so any packet ends a roll call.
-    | FirstRollCall = 2uy
+    | FirstRollCall = 3uy
     /// In addition, R14.7 to R14.9 are off.
-    | NoRollCall = 3uy
+    | NoRollCall = 4uy
 
 [<RequireQualifiedAccess>]
 module internal RuleEdition =
 
     /// Whether R14.10 and R14.11 hold: only an answer ends a roll call, and a roll call outlasts a blackout.
-    let hasPatientRollCall (edition: RuleEdition) : bool =
-        edition = RuleEdition.Current || edition = RuleEdition.SecondRollCall
+    let hasPatientRollCall (edition: RuleEdition) : bool = edition < RuleEdition.FirstRollCall
+
+    /// Whether a sync names a member that is Down in our view alone as Suspect to a peer that lacks only such members (R16.3).
+    let hasSuspectsInSyncs (edition: RuleEdition) : bool = edition < RuleEdition.SecondRollCall
+
+    /// Whether R12.15 holds.
+    let hasReadmission (edition: RuleEdition) : bool = edition < RuleEdition.NoReadmission

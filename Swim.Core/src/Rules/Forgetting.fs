@@ -27,6 +27,10 @@ module internal Forgetting =
 
                     step.SetTombstones(Tombstones.add step.Identities step.Owner known step.State.Tombstones)
 
+                // R12.15: a Down that still waits here, because we are Idle or Defunct, would end the member after its return.
+                if Readmission.hasNoOtherWay step identity incarnation then
+                    UpdateQueue.withdrawUpdate step identity
+
                 step.SetMembers(MemberTable.remove step.Owner position step.State.Members)
                 step.Notify(SwimEvent.removed known ChangeCause.Timer)
 

@@ -68,7 +68,7 @@ module internal Merging =
         (origin: UpdateOrigin)
         : Merged =
         if isBuried step &record origin then
-            Merged.Rejected
+            Merged.Buried
         elif Strangers.makeRoom step then
             insert step &record origin
         else

@@ -32,34 +32,41 @@ module internal Receiving =
             let departed = step.Departed record.Identity
             Merging.update step origin &departed |> ignore
 
-    /// R3.4, R18.4: updates, of which so many about our own address count at the most.
+    /// R3.4, R18.4: updates, of which so many about our own address count at the most. Returns whether a tombstone rejected any.
     let private applyUpTo
         (step: StepContext<'Id>)
         (mostOwn: int)
         (origin: UpdateOrigin)
         (updates: Span<MemberRecord<'Id>>)
-        : unit =
+        : bool =
         let mutable own = 0
+        let mutable isAnyBuried = false
 
         for index in 0 .. updates.Length - 1 do
             let record = &updates[index]
 
             if not (step.IsAtOurAddress &record.Identity) then
-                Merging.update step origin &record |> ignore
+                if (Merging.update step origin &record).IsBuried then
+                    isAnyBuried <- true
             elif own < mostOwn then
                 own <- own + 1
                 mergeOwn step origin &record
 
+        isAnyBuried
+
     /// R3.4: updates that the caller gives.
     let applyMany (step: StepContext<'Id>) origin (updates: ArraySegment<MemberRecord<'Id>>) : unit =
-        applyUpTo step Int32.MaxValue origin (updates.AsSpan())
+        applyUpTo step Int32.MaxValue origin (updates.AsSpan()) |> ignore
         ConnectionRules.adjust step ChangeCause.Gossip
 
     /// R9.4: merges the header of a packet as an update that says that its sender is Alive. An Announce also re-admits a
-    /// forgotten member whose identity cannot renew, because that member has no other way back (R12.7).
+    /// forgotten member whose identity cannot renew, because that member has no other way back (R12.7). So does the Feed
+    /// by which it answers our question (R12.15).
     let private mergeSender (step: StepContext<'Id>) (header: inref<PacketHeader<'Id>>) : Merged =
         let origin =
             if header.Kind = MessageKind.Announce && (step.Identities.Renew header.Source).IsNone then
+                UpdateOrigin.announce
+            elif header.Kind = MessageKind.Feed && Readmission.mayBeReused step header.Source then
                 UpdateOrigin.announce
             else
                 UpdateOrigin.gossip
@@ -75,11 +82,14 @@ module internal Receiving =
         not (step.IsOurs identity) || step.State.Incarnation <> incarnation
 
     /// R9.4: the sender is Down here, so its updates are not believed. R12.4: a TurnUndead is answered with one
-    /// only by a member that took a new identity or incarnation because of it.
+    /// only by a member that took a new identity or incarnation because of it. R12.15: a sender that may have reused its
+    /// identity is asked instead.
     let private distrust (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) =
         let mayAnswer = packet.Header.Kind <> MessageKind.TurnUndead || obey step &packet
 
-        if step.Rules.Config.NotifyDownMembers && mayAnswer && not step.State.HasLeft then
+        if mayAnswer && Readmission.mayBeReused step packet.Header.Source then
+            Readmission.askSender step &packet
+        elif step.Rules.Config.NotifyDownMembers && mayAnswer && not step.State.HasLeft then
             Sending.sendTurnUndead step packet.Header.Source
 
     /// R12.6: a member that left answers with its own Down and nothing else.
@@ -215,7 +225,8 @@ module internal Receiving =
                 else
                     UpdateOrigin.gossip
             // R18.4: an honest packet has one record about an address. So a forged one makes us gossip or renew once.
-            applyUpTo step 1 origin (packet.Updates.AsSpan())
+            if applyUpTo step 1 origin (packet.Updates.AsSpan()) then
+                Readmission.askRumoured step packet.Updates
 
         ConnectionRules.adjust step ChangeCause.Gossip
 

@@ -228,7 +228,7 @@ module internal Syncing =
 
         let suspects =
             members.OurViewAloneCount > 0
-            && step.State.RuleEdition = RuleEdition.Current
+            && RuleEdition.hasSuspectsInSyncs step.State.RuleEdition
             && Array.forall id (Array.mapi lacksNoOther ranges)
 
         sendRecords step packet.Header.Source packet.Channel ranges 0u suspects
@@ -258,6 +258,8 @@ module internal Syncing =
                 ValueSome(Row.shared &row)
         else
             match Tombstones.tryFind step.Identities told.Identity step.State.Tombstones with
+            | ValueSome stone when told.IsActive && Readmission.mayBeReused step stone.Identity ->
+                Readmission.doubt step stone.Identity told
             | ValueSome stone when told.IsActive ->
                 MemberRecord.down stone.Identity stone.Incarnation
                 |> MemberRecord.normal step.DownIsFinal

@@ -52,7 +52,7 @@ module internal UpdateOrigin =
     /// The caller, with records that all members know already.
     let known = { gossip with Disseminates = false }
 
-    /// An Announce of a member whose identity cannot renew.
+    /// An Announce of a member whose identity cannot renew, or its Feed (R12.15).
     let announce = { gossip with ReadmitsForgotten = true }
 
 /// The outcome of merging an update. Its flags share one word, because a processor stalls when it returns bytes that were
@@ -75,6 +75,9 @@ type internal Merged =
     /// Whether it was not taken, because it can displace no other member (R18.4).
     member merged.HasNoRoom: bool = merged.Flags &&& 8 <> 0
 
+    /// Whether a tombstone rejected it (R12.7).
+    member merged.IsBuried: bool = merged.Flags &&& 16 <> 0
+
     /// The table has a record of exactly the identity of the update.
     static member inline Known(changed: bool, isActive: bool, hasAnswered: bool) : Merged =
         {
@@ -84,8 +87,11 @@ type internal Merged =
                 ||| (if hasAnswered then 4 else 0)
         }
 
-    /// The update lost against another identity or a tombstone.
+    /// The update lost against another identity.
     static member Rejected: Merged = { Flags = 0 }
+
+    /// The update lost against a tombstone.
+    static member Buried: Merged = { Flags = 16 }
 
     /// The table is full.
     static member NoRoom: Merged = { Flags = 8 }

@@ -9,7 +9,7 @@ let private carries (record: MemberRecord<TestId>) (packet: Packet<TestId>) =
     List.contains record (Seen.updates packet)
 
 let private reusedIdentity =
-    let a, b = Given.peer 1, Given.peer 2
+    let a, b, c = Given.peer 1, Given.peer 2, Given.peer 3
 
     {
         Number = 5
@@ -18,23 +18,27 @@ let private reusedIdentity =
             "a leaves, and later reuses its identity. Its own Down still waits in its backlog. The first \
             ping after rejoining carries it, and every member believes it."
         LookFor =
-            "The farewell at 1.000 carries Down(a), which may be sent twice more. a reuses its identity at \
-            7.000. Its Ping(1) at 11.000 carries no update, and b keeps it Alive."
+            "The farewell at 1.000 carries Down(a), which may be sent once more. a reuses its identity at \
+            7.000, and announces itself to b alone. Its Ping(1) at 11.000 does not carry Down(a). b keeps a \
+            Alive, and c readmits it (R12.15)."
         Rules = Scenario.config |> Scenario.removeDownAfter 4.5 |> Given.rules
         RandomSeed = 1UL
         Play =
             fun transcript ->
-                transcript.Say "a and b cannot renew their identities."
-                transcript.Start(a, [ MemberRecord.alive b 0us ])
+                transcript.Say "The members cannot renew their identities."
+                let alive = fun one -> MemberRecord.alive one 0us
+                transcript.Start(a, [ alive b; alive c ])
+                transcript.Until 0.4
+                transcript.Start(c, [ alive a; alive b ])
                 transcript.Until 0.7
-                transcript.Start(b, [ MemberRecord.alive a 0us ])
+                transcript.Start(b, [ alive a; alive c ])
                 transcript.Until 1.0
                 transcript.Do(a, LeaveCluster)
                 transcript.Until 7.0
 
                 Expect.equal
                     (Seen.backlog transcript.Cluster[1])
-                    [ MemberRecord.down a 0us, 2 ]
+                    [ MemberRecord.down a 0us, 1 ]
                     "the Down of a waits in its backlog"
 
                 transcript.Do(a, ReuseDownIdentity)
@@ -48,10 +52,14 @@ let private reusedIdentity =
                     |> List.filter (fun packet -> packet.Header.Source = a)
                     |> List.partition (carries (MemberRecord.down a 0us))
 
-                Expect.equal farewell.Length 1 "only the farewell carries Down(a)"
+                Expect.equal farewell.Length 2 "only the farewells to b and c carry Down(a)"
                 let isPing (packet: Packet<TestId>) = packet.Header.Kind = MessageKind.Ping
                 Expect.exists later isPing "a has pinged since it is back"
-                Expect.equal (Seen.records transcript.Cluster[2]) [ MemberRecord.alive a 0us ] "and is Alive"
+
+                for address in [ 2; 3 ] do
+                    let record = transcript.Cluster[address].RecordAt 1
+                    Expect.equal record (Some(MemberRecord.alive a 0us)) "and is Alive"
+
                 transcript.Cluster.ExpectAgreement "at the end"
     }
 

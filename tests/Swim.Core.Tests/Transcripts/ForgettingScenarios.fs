@@ -1,4 +1,4 @@
-/// R12.7, R12.8 and R12.13: Down members, and what arrives late.
+/// R12.7, R12.8, R12.13 and R12.15: Down members, and what arrives late.
 module Swim.Core.Tests.ForgettingScenarios
 
 open Expecto
@@ -177,4 +177,52 @@ let private oldTimer =
                     "b is back with the same incarnation"
     }
 
-let all = [ delayedPacket; anyOrder; oldTimer ]
+let private readmission =
+    let a, b, c = Given.peer 1, Given.peer 2, Given.peer 3
+
+    {
+        Number = 15
+        Name = "readmission"
+        Without =
+            "a leaves, is forgotten, reuses its identity and announces itself to b. Only b lifts its \
+            tombstone. c rejects the gossip about a, and answers the first packet of a with TurnUndead, so \
+            a is Defunct again."
+        LookFor =
+            "A delayed packet of a arrives at b at 3.500. b asks a, which answers that it has left, and stays \
+            out. a returns at 4.000. c hears of that from b at 4.510, believes nothing yet, and asks a. The \
+            Feed of a readmits it at 4.530."
+        Rules = Scenario.withoutProbes |> Scenario.removeDownAfter 2.0 |> Given.rules
+        RandomSeed = 1UL
+        Play =
+            fun transcript ->
+                transcript.Say "The members cannot renew their identities."
+                let alive = fun one -> MemberRecord.alive one 0us
+                transcript.Start(a, [ alive b ])
+                transcript.Start(b, [ alive a; alive c ])
+                transcript.Start(c, [ alive a; alive b ])
+                transcript.Until 0.5
+                transcript.Delayed(3.0, fun () -> transcript.Do(a, GossipNow))
+                transcript.Do(a, Given.restore [ alive c ])
+                transcript.Until 1.0
+                transcript.Do(a, LeaveCluster)
+                transcript.Until 4.0
+                Expect.equal (transcript.Cluster[2].RecordAt 1) None "a stays out"
+                transcript.Do(a, ReuseDownIdentity)
+                transcript.Do(a, AnnounceTo b)
+                transcript.Until 4.5
+                transcript.Do(b, GossipNow)
+                transcript.Until 4.8
+        Holds =
+            fun transcript ->
+                let answer = transcript.Only(c, "received Feed", _.Received(MessageKind.Feed))
+
+                Expect.equal
+                    (Seen.events answer.Effects)
+                    [ SwimEventKind.MemberUp, a ]
+                    "the answer readmits a"
+
+                Expect.equal transcript.Cluster.TakingPart [ 1; 2; 3 ] "no member is Defunct"
+                transcript.Cluster.ExpectAgreement "at the end"
+    }
+
+let all = [ delayedPacket; anyOrder; oldTimer; readmission ]

@@ -9,7 +9,7 @@ namespace Swim.Recording.Format;
 internal static class RecordingFormat
 {
     /// <summary>The version of the format that is written.</summary>
-    public const byte Version = 5;
+    public const byte Version = 6;
 
     /// <summary>The oldest version that can be read: that of members without R14.7 to R14.11.</summary>
     public const byte VersionBeforeRollCall = 2;
@@ -19,6 +19,9 @@ internal static class RecordingFormat
 
     /// <summary>The last version of members that always name as Alive in a SyncRecords what is Down in their view alone (R16.3).</summary>
     public const byte VersionOfSecondRollCall = 4;
+
+    /// <summary>The last version of members without R12.15.</summary>
+    public const byte VersionBeforeReadmission = 5;
 
     /// <summary>The bytes of the magic and the version, before the first entry.</summary>
     public const int PreludeSize = 8;
@@ -49,6 +52,7 @@ internal static class RecordingFormat
             VersionBeforeRollCall => RuleEdition.NoRollCall,
             VersionOfFirstRollCall => RuleEdition.FirstRollCall,
             VersionOfSecondRollCall => RuleEdition.SecondRollCall,
+            VersionBeforeReadmission => RuleEdition.NoReadmission,
             _ => RuleEdition.Current,
         };
 }
