@@ -40,7 +40,8 @@ ReuseNext ==
     \/ (CallReuse(1) \/ Join(1, 2)) /\ UNCHANGED heard
     \/ ~Has("join") /\ \E n \in Node, m \in Node : Ping(n, m) /\ UNCHANGED heard
 
-SpecReuse == InitForgotten /\ [][ReuseNext]_<<vars, heard>>
+reuseVars == <<st, run, net, gen, fuel, dead, flaw, heard>>
+SpecReuse == InitForgotten /\ [][ReuseNext]_reuseVars
 
 (* No tombstone ends the member again after it has reused its identity.    *)
 TheReusedStay == ~Has("reuse") => st[1].conn # "defunct"
