@@ -9,6 +9,7 @@ internal sealed class Release
     public const string V459 = "0.1.0-alpha.0.459";
     public const string V698 = "0.1.0-alpha.0.698";
     public const string V887 = "0.1.0-alpha.0.887";
+    public const string V1233 = "0.1.0-alpha.0.1233";
 
     private readonly Lazy<ReleasedProgram> _updated;
 

@@ -33,6 +33,7 @@ public sealed class AllFeaturesTests
             LimitIsSharedAsync(cluster.WithWorkersAndLimits),
             PresenceIsSharedAsync(cluster.WithWorkersAndLimits),
             StateChecks.WitnessWorksAsync(cluster.WithWorkersAndLimits),
+            FlagsAreWatchedAsync(cluster.WithWatchesAndMarks),
             cluster.JobsRunAsync(),
         ]);
 
@@ -176,6 +177,14 @@ public sealed class AllFeaturesTests
         }
     }
 
+    private static async Task FlagsAreWatchedAsync(List<Shop> shops)
+    {
+        foreach (var writer in shops)
+        {
+            await StateChecks.FlagIsWatchedAsync(writer, shops);
+        }
+    }
+
     /// <summary>A user logs in at one instance, and then chats and shops through it and through another.</summary>
     private static async Task UseWebAsync(List<Shop> shops)
     {
@@ -221,6 +230,14 @@ public sealed class AllFeaturesTests
             $"{to.Name} adds tea for {login.User} from port {port} at {from.Url.Authority}",
             await from.RequestAsync(HttpMethod.Post, $"/carts/{cart}", login.Cookie, "tea")
         );
+
+        if (from.Program.HasWatchesAndMarks && to.Program.HasWatchesAndMarks)
+        {
+            Assert.Equal(
+                $"{to.Name} serves port {port} of {from.Name}",
+                await from.RequestAsync(HttpMethod.Get, $"/carts/{cart}/entrance", login.Cookie)
+            );
+        }
     }
 
     private static async Task HubReachesAsync(Shop from, Shop to, Login login)

@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Compatibility.Tests.Mixed;
 
-/// <summary>R17.6 to R17.8, in one cluster with a member of a release that knows no handovers.</summary>
+/// <summary>R17.6 to R17.8, in one cluster with a member of a release. The oldest release knows no handovers.</summary>
 [Collection(nameof(MixedClusters))]
 public sealed class HandoverBesideReleasesTests
 {

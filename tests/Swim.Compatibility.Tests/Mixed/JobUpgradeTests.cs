@@ -2,7 +2,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
 /// R22.7: the processes of a service are replaced one by one, to today and back. Meanwhile one job runs all the time, another is due every
-/// second, users are logged in, and the releases that have them run workers, count a rate limit, and share presence and sessions.
+/// second, users are logged in, and the releases that have them run workers, count a rate limit, and share presence, sessions and flags.
 /// </summary>
 [Collection(nameof(MixedClusters))]
 public sealed class JobUpgradeTests
@@ -67,6 +67,11 @@ public sealed class JobUpgradeTests
                 await ShareStateAsync(cluster, added, limit);
             }
 
+            if (program.HasWatchesAndMarks)
+            {
+                await StateChecks.FlagIsWatchedAsync(added, cluster.WithWatchesAndMarks);
+            }
+
             await cluster.JobsRunAsync();
 
             if (cluster.Serving.Count > Instances)
@@ -113,8 +118,23 @@ public sealed class JobUpgradeTests
             await limit.AssertExactAsync([last]);
         }
 
-        await cluster.StopAsync(oldest);
+        await StopWithLastWriteAsync(cluster, oldest);
         await StateChecks.LobbyIsSharedAsync(cluster.WithWorkersAndLimits);
+    }
+
+    /// <summary>R17.8: a flag that is written just before a stop reaches the instances that stay.</summary>
+    private static async Task StopWithLastWriteAsync(ShopCluster cluster, Shop stopping)
+    {
+        if (!stopping.Program.HasWatchesAndMarks)
+        {
+            await cluster.StopAsync(stopping);
+            return;
+        }
+
+        var farewell = $"farewell-of-{stopping.Name}";
+        await stopping.AskAsync($"flag writer {farewell}");
+        await cluster.StopAsync(stopping);
+        await StateChecks.FlagIsAsync(farewell, cluster.WithWatchesAndMarks);
     }
 
     /// <summary>Each request has one attempt, because a user who is anonymous once has been logged out.</summary>

@@ -144,4 +144,7 @@ internal sealed record ShopProgram(Release Release, bool IsUpdated = false)
 
     /// <summary>Whether it has keyed workers, the witness, a rate limit, presence and affinity.</summary>
     public bool HasWorkersAndLimits => Release.From(Release.V887).Contains(Release);
+
+    /// <summary>Whether it watches and hands over flags in the shared state, and forwards the marks of connections.</summary>
+    public bool HasWatchesAndMarks => Release.From(Release.V1233).Contains(Release);
 }

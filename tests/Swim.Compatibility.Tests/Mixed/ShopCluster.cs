@@ -17,6 +17,9 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <summary>Those of them that have keyed workers, the witness, a rate limit, presence and affinity.</summary>
     public List<Shop> WithWorkersAndLimits => _serving.FindAll(shop => shop.Program.HasWorkersAndLimits);
 
+    /// <summary>Those of them that watch and hand over flags, and forward the marks of connections.</summary>
+    public List<Shop> WithWatchesAndMarks => _serving.FindAll(shop => shop.Program.HasWatchesAndMarks);
+
     /// <summary>Starts an instance, which has joined when this returns.</summary>
     /// <param name="program">The program of the instance.</param>
     /// <param name="settings">Settings that replace the usual ones, each as <c>KEY=VALUE</c>.</param>

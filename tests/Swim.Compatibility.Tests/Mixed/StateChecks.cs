@@ -1,6 +1,6 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
-/// <summary>Checks that shops see each other's state: rows of the witness, present users, sessions and connections.</summary>
+/// <summary>Checks that shops see each other's state: rows of the witness, flags, present users, sessions and connections.</summary>
 internal static class StateChecks
 {
     /// <summary>Each instance learns from all others that they renew their rows in the shared table.</summary>
@@ -17,6 +17,16 @@ internal static class StateChecks
                 )
             )
         );
+
+    /// <summary>An instance writes a flag, and the watches of all these instances yield it in place of the former value.</summary>
+    public static async Task FlagIsWatchedAsync(Shop writer, IReadOnlyList<Shop> watchers)
+    {
+        await writer.AskAsync($"flag writer {writer.Name}");
+        await FlagIsAsync(writer.Name, watchers);
+    }
+
+    public static Task FlagIsAsync(string value, IReadOnlyList<Shop> watchers) =>
+        Task.WhenAll(watchers.Select(watcher => watcher.UntilTextsAsync("flags", [$"writer={value}"])));
 
     /// <summary>Connects a user to an instance. The user stays in the lobby until that instance stops.</summary>
     public static Task EnterLobbyAsync(Shop shop) => shop.AskAsync($"enter guest-of-{shop.Name} lobby idle");

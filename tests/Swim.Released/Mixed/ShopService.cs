@@ -68,9 +68,13 @@ internal sealed partial class ShopService(IConfiguration settings)
 
     partial void AddWorkersAndLimits(ISwimBuilder swim);
 
+    partial void AddWatchesAndMarks(ISwimBuilder swim);
+
     partial void MapWeb(WebApplication app);
 
     partial void MapSessionsAndDashboard(WebApplication app);
+
+    partial void MapMarks(WebApplication app);
 
     private WebApplication Build(WebApplicationBuilder builder)
     {
@@ -87,10 +91,12 @@ internal sealed partial class ShopService(IConfiguration settings)
         AddSchedulesAndCaches(swim);
         AddMessagesAndWeb(swim);
         AddWorkersAndLimits(swim);
+        AddWatchesAndMarks(swim);
 
         _app = builder.Build();
         MapWeb(_app);
         MapSessionsAndDashboard(_app);
+        MapMarks(_app);
         return _app;
     }
 

@@ -14,6 +14,7 @@ internal static partial class Tour
         var additions = new List<Func<CancellationToken, Task>>();
         AddNewFeatures(additions);
         AddNewOptions(additions);
+        AddWatches(additions);
 
         foreach (var addition in additions)
         {
@@ -31,4 +32,7 @@ internal static partial class Tour
 
     /// <summary>A release that takes the tour of the release before it implements this to use its own additions.</summary>
     static partial void AddNewOptions(List<Func<CancellationToken, Task>> additions);
+
+    /// <summary>The release that brought the watches of the shared state implements this to use its own additions.</summary>
+    static partial void AddWatches(List<Func<CancellationToken, Task>> additions);
 }

@@ -1,0 +1,1 @@
+<revocation version="1"><revocationDate>2027-01-02T05:10:45.1857032Z</revocationDate><key id="9b5c0f76-b1e3-4a9a-8d9d-997eff63e6e0" /><reason>It has leaked.</reason></revocation>
