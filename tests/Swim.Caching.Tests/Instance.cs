@@ -79,7 +79,10 @@ internal sealed class Instance : TestHost
     }
 
     public static Task KnowEachOtherAsync(Instance one, Instance other) =>
-        Acquaintance.WaitAsync([one.Cluster, other.Cluster], said => said.Tags.ContainsKey(Backplane.Topic));
+        Acquaintance.WaitAsync(
+            [one.Cluster, other.Cluster],
+            said => said.Tags.ContainsKey(one.Backplane.Topic)
+        );
 
     /// <summary>The sum of a metric for one cache.</summary>
     public double Sum(string metric, string cache = "cache.default") => Meters.Sum(metric, cache);

@@ -27,8 +27,11 @@ public sealed class ExtensionApiTests
         "Standings",
         // They are what the database witness has concluded, and the way to ask it.
         "MemberWitness",
+        "OwnMarks",
         "ProcessEnds",
         "WatchedRow",
+        "WitnessMarks",
+        "WitnessRead",
         "WitnessVotes",
         // They are the production checks, and what the doctor asks of them.
         "ApplicationStart",
