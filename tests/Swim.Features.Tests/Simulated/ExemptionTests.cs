@@ -22,7 +22,7 @@ public sealed partial class ExemptionTests
             "The exceptions for a firewall and for a reused address apply in an outage of the database.",
         ["If no side has half of the instances"] = "It costs the time of a takeover without a majority.",
         ["A tie is decided once for each partition."] = "It costs the time of a takeover without a majority.",
-        ["Separate clusters need [different names]"] = "It is no fault, but an operator's mistake.",
+        ["Give separate clusters [different names]"] = "It is no fault, but an operator's mistake.",
         ["An instance takes requests before it has joined."] = "Simulated instances have a readiness probe.",
     };
 
