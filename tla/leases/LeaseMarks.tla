@@ -42,8 +42,7 @@ HasHolder(m) == Near(m) \cap holders # {}
 
 MayMark(m) == m \in wanting \ marked /\ (HasHolder(m) \/ ~IsMarkedByOlder(m))
 
-(* In the code, only a member that is no voter withdraws a mark in use.  Any member may here, because the model has no voters. *)
-MayWithdraw(m) == m \in marked \ holders /\ (m \notin wanting \/ (IsMarkedByOlder(m) /\ ~HasHolder(m)))
+MustWithdraw(m) == m \in marked \ (inUse \cup holders) /\ (m \notin wanting \/ (IsMarkedByOlder(m) /\ ~HasHolder(m)))
 
 IsReadAdmitting(m) == m \in wanting /\ (m \in marked \/ ~On("store")) /\ Marking(m) = {}
 
@@ -63,8 +62,9 @@ Mark(m) ==
     /\ MayMark(m) /\ marked' = marked \cup {m}
     /\ UNCHANGED <<far, wanting, cleared, inUse, holders, former>>
 
+(* Any member but a holder may withdraw at any time, as one does that lacks a quorum. *)
 Withdraw(m) ==
-    /\ MayWithdraw(m) /\ marked' = marked \ {m} /\ cleared' = cleared \ {m} /\ inUse' = inUse \ {m}
+    /\ m \in marked \ holders /\ marked' = marked \ {m} /\ cleared' = cleared \ {m} /\ inUse' = inUse \ {m}
     /\ UNCHANGED <<far, wanting, holders, former>>
 
 Read(m) ==
@@ -90,5 +90,5 @@ OneHolder == \A first \in holders : \A second \in holders : first = second
 (* While a job is wanted and runs nowhere, some member can take a step towards its lease. *)
 NobodyWaitsForGood ==
     (wanting # {} /\ holders = {}) =>
-        \E member \in Members : MayMark(member) \/ MayWithdraw(member) \/ IsReadAdmitting(member) \/ member \in cleared \cup inUse
+        \E member \in Members : MayMark(member) \/ MustWithdraw(member) \/ IsReadAdmitting(member) \/ member \in cleared \cup inUse
 =============================================================================

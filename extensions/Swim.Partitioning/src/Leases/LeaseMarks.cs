@@ -8,7 +8,7 @@ namespace Swim.Partitioning;
 /// <para>
 /// Members that cannot reach each other exclude each other through the table alone, as in Lamport's one-bit algorithm. A member stores its
 /// mark first and reads afterwards, so of two members at least one sees the other's mark. If both do, the younger one withdraws. A member
-/// whose side has had a holder keeps its mark, and needs no further read.
+/// whose side has had a holder keeps its mark, and needs no further read. Any member but the holder can safely withdraw.
 /// </para>
 /// </summary>
 internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inquiries)
@@ -53,11 +53,22 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
                 Withdraw(lease);
             }
         }
+        else if (IsHeldUp(lease))
+        {
+            Withdraw(lease);
+        }
         else if (mark is null || !NoteUse(mark, lease, members) || !IsVoter(lease))
         {
             Decide(lease, mark, members);
         }
     }
+
+    /// <summary>
+    /// Whether a member knows a lease, and waits for processes that the witness shows to be running. Its mark would hold up those processes,
+    /// which may be the majority in a partition.
+    /// </summary>
+    private static bool IsHeldUp(KeptLease lease) =>
+        lease is { State.Electorate: not null, Summary: { Verdict.IsVotersCutOff: true, IsReleased: true } };
 
     /// <summary>
     /// Only a voter keeps a mark in use whatever others mark. Any other member leaves the claim to the voters of its side. Those may be

@@ -36,11 +36,9 @@ internal sealed class RivalRead(RivalRow[] rows, long readAfterVersion)
                 select row.Process,
             ];
 
-    /// <summary>The rows that mark a lease. Those of its voters are left out, because a quorum decides between this member and them.</summary>
+    /// <summary>The rows that mark a lease.</summary>
     public RivalRow[] Marking(KeptLease lease) =>
-        rows.Length == 0
-            ? []
-            : [.. rows.Where(row => row.Marks?.Include(lease.Mark) == true && !IsVoter(lease, row.Process))];
+        rows.Length == 0 ? [] : [.. rows.Where(row => row.Marks?.Include(lease.Mark) == true)];
 
     public bool IsMarkedByOlder(KeptLease lease) =>
         Array.Exists(Marking(lease), row => row is { IsOlder: true, IsRenewed: true });

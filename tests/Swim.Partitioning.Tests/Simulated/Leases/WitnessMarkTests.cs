@@ -151,23 +151,62 @@ public sealed class WitnessMarkTests : LeasedCluster
     public void R24_7_A_member_that_has_heard_the_holder_but_is_no_voter_gives_way()
     {
         var older = Side(1, "idle");
+        var other = Start("idle");
+        var holder = Start("live", other);
+        UntilRun(1, 20);
+        Switch([other], "live");
+
+        // The holder releases the lease before the first grant of the other member has made that one a voter.
+        Cluster.Happened = () =>
+        {
+            if (other.Process.Job!.Lease.LastHolder is not null)
+            {
+                Cluster.Happened = null;
+                Switch([holder], "idle");
+                Switch(older, "live");
+                Cluster.After(0.02, () => Switch([holder], "live"));
+            }
+        };
+        Cluster.Run(40);
+
+        Assert.Single(Job.Holders);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R24_7_A_member_that_is_cut_off_does_not_hold_up_a_majority_whose_tags_change(bool areReplaced)
+    {
+        var first = Side(3, "live");
+        UntilRun(1, 20);
+        Cluster.Run(3);
+        Cluster.Split(first[2]);
+        Cluster.Run(30);
+        VirtualMachine[] majority = [first[0], first[1], Start("live", first[0])];
+        VirtualMachine[] next = areReplaced ? [Start("idle", first[0]), Start("idle", first[0])] : majority;
+        Cluster.Run(20);
+
+        Switch(majority, "idle");
+        Cluster.Run(3);
+        Switch(next, "live");
+
+        Assert.InRange(UntilRun(2, 30), 0, areReplaced ? Options.SettleTime.TotalSeconds + 1 : 4);
+        Assert.Contains(Assert.Single(Job.Holders), next);
+    }
+
+    [Fact]
+    public void R24_7_An_older_side_takes_the_job_of_a_younger_one_that_has_lost_its_majority()
+    {
+        var older = Side(1, "idle");
         var younger = Side(3, "live");
         UntilRun(1, 20);
         Switch(older, "live");
-        Cluster.Split(younger[2]);
         Cluster.Run(20);
+        Array.ForEach(younger[..2], machine => machine.Lose());
+        Cluster.Run(200);
 
-        // The newcomer replaces the member that is cut off as a voter. All voters then lose their marks, and wait for the older process.
-        VirtualMachine[] voters = [younger[0], younger[1], Start("live", younger[0])];
-        Cluster.Run(20);
-        Switch(voters, "idle");
-        Cluster.Run(5);
-        Switch(voters, "live");
-        Cluster.Run(5);
-        Assert.Empty(Job.Holders);
-        Cluster.Network.Heal();
-
-        Cluster.Within(60, () => Job.Holders.SequenceEqual(older));
+        Assert.Equal(older, Job.Holders);
+        JobHistory.CheckStrictly(Job.History);
     }
 
     [Fact]
