@@ -170,12 +170,17 @@ let private beginClaim (step: LeaseContext<'Id>) (founding: Founding<'Id> option
     judgeClaim step claim
 
 /// R24.7: no claim begins before the marks at the witness allow it.
-let private claimIfAdmitted (step: LeaseContext<'Id>) (founding: Founding<'Id> option) (asked: 'Id[]) : unit =
+let private claimIfAdmitted
+    (step: LeaseContext<'Id>)
+    (poll: Round<'Id>)
+    (founding: Founding<'Id> option)
+    (asked: 'Id[])
+    : unit =
     let refuse (why: Verdict<'Id>) : unit =
         step.Emit LeaseEffect.AskWhoRuns
         step.State <- { step.State with Refusal = Some why }
 
-    if step.Rows.IsAdmitted then
+    if Rivals.isAdmitted step poll then
         step.State <-
             { step.State with
                 Refusal = step.State.Refusal |> Option.filter (_.IsAwaitsWitness >> not)
@@ -243,10 +248,10 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     elif revived.Length > 0 then
         step.State <- { step.State with Refusal = Some(Verdict.VotersCutOff(List.ofArray revived)) }
     elif mayClaim step.State.WonWitnessVotes step poll then
-        claimIfAdmitted step None (Voting.addressees step)
+        claimIfAdmitted step poll None (Voting.addressees step)
     else
         match Founder.after step poll with
-        | Some _ as founding -> claimIfAdmitted step founding (Array.filter (hasGranted poll) poll.Asked)
+        | Some _ as founding -> claimIfAdmitted step poll founding (Array.filter (hasGranted poll) poll.Asked)
         | None ->
             step.AskForWitnessVotes(fun wonWitnessVotes -> mayClaim wonWitnessVotes step poll)
             let refusal = whyRefused step poll

@@ -67,6 +67,24 @@ let shownByWitness (step: LeaseContext<'Id>) : 'Id[] =
 let isClearedByWitness (step: LeaseContext<'Id>) : bool =
     not step.Surroundings.IsWitnessUndecided && (shownByWitness step).Length = 0
 
+/// R24.7: a holder's mark stays for this long after its last renewal. That covers `SuccessionTime`, and the five seconds within which a
+/// successor stores its own mark or finds that its witness has failed.
+[<Literal>]
+let MarkLingerTime = 8L * LeaseState.Second
+
+/// R24.7: a claim within this time after a holder's renewal is admitted by that holder's mark.
+[<Literal>]
+let private SuccessionTime = 3L * LeaseState.Second
+
+/// R24.7: whether the marks allow a claim after this poll.
+let isAdmitted (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+    let followsHolder (struct (_, reply): struct ('Id * Reply<'Id> option)) : bool =
+        reply
+        |> Option.bind _.SinceHolder
+        |> Option.exists (fun since -> since < SuccessionTime - step.Now.Since poll.BeganAt)
+
+    step.Rows.IsAdmitted || List.exists followsHolder poll.Replies
+
 /// R22.9: the former voters that run out of reach, if one of them was wrongly taken for ended and they may have a quorum of their list.
 let revived (step: LeaseContext<'Id>) : 'Id[] =
     let former = step.Roster.FormerVoters

@@ -1,6 +1,4 @@
 using System.Collections.ObjectModel;
-using System.ComponentModel;
-using System.Text.Json.Serialization;
 
 namespace Swim.Host;
 
@@ -23,24 +21,6 @@ public sealed class MemberMetadata
     internal const string IsTrue = "true";
 
     internal MemberMetadata() { }
-
-    /// <summary>Creates metadata from the values of its properties, as System.Text.Json does when it reads them.</summary>
-    /// <param name="name">The name of the member, or null.</param>
-    /// <param name="tags">The tags, or null for none.</param>
-    /// <param name="instanceId">The identifier of the member's process.</param>
-    /// <param name="capabilities">The capabilities, or null for none.</param>
-    [JsonConstructor]
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public MemberMetadata(
-        string? name,
-        IReadOnlyDictionary<string, string>? tags,
-        Guid instanceId,
-        IReadOnlySet<string>? capabilities
-    )
-    {
-        (Name, Tags, InstanceId) = (name, tags ?? Tags, instanceId);
-        Offer = Offer with { Capabilities = capabilities ?? Capabilities };
-    }
 
     /// <summary>
     /// Empty metadata, without a name or tags. It is returned for a member whose metadata is unknown or
@@ -74,7 +54,6 @@ public sealed class MemberMetadata
     /// <see cref="ISwimMessenger.AddCapability"/>, and <c>swim:channels</c> if it subscribes or publishes
     /// with <see cref="ISwimMessenger"/>.
     /// </summary>
-    [JsonConverter(typeof(SwimValueJsonConverterFactory))]
     public IReadOnlySet<string> Capabilities => Offer.Capabilities;
 
     /// <summary>What the member speaks, receives and publishes (R20.1).</summary>

@@ -91,6 +91,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     public override void Tick()
     {
         TakeDueSteps();
+        _marks.Tick();
 
         if (Effects.AwakeNow - _beatAt.Awake >= LeaseState.RenewalPeriod)
         {

@@ -15,6 +15,9 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
 {
     private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
     private readonly Dictionary<KeptLease, Mark> _marks = [];
+
+    // The marks that are no longer needed, each with the time at which it goes.
+    private readonly Dictionary<KeptLease, AwakeTime> _lingering = [];
     private long _version;
     private bool _hasNews;
 
@@ -44,6 +47,7 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
         }
 
         var mark = _marks.GetValueOrDefault(lease);
+        _lingering.Remove(lease);
 
         if (lease.Users == 0 || !lease.Candidates.Contains(lease.State.Self))
         {
@@ -60,6 +64,15 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
         else if (mark is null || !NoteUse(mark, lease, members) || !IsVoter(lease))
         {
             Decide(lease, mark, members);
+        }
+    }
+
+    /// <summary>Withdraws the marks that have lingered long enough.</summary>
+    public void Tick()
+    {
+        foreach (var (lease, until) in _lingering)
+        {
+            WithdrawAt(lease, until);
         }
     }
 
@@ -132,12 +145,27 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
         }
     }
 
+    /// <summary>The mark of a former holder lingers, because a successor claims by it and need not wait for the database.</summary>
     private void Withdraw(KeptLease lease)
     {
-        if (_marks.Remove(lease))
+        if (_marks.ContainsKey(lease))
         {
-            PublishSoon();
+            var heardAt = lease.State.Vote.Heard?.Value.Item2 ?? AwakeTime.LongAgo;
+            WithdrawAt(lease, _lingering[lease] = heardAt + Rivals.MarkLingerTime);
         }
+    }
+
+    private void WithdrawAt(KeptLease lease, AwakeTime until)
+    {
+        if (effects.AwakeNow < until)
+        {
+            effects.WakeAt(until);
+            return;
+        }
+
+        _lingering.Remove(lease);
+        _marks.Remove(lease);
+        PublishSoon();
     }
 
     /// <summary>Thousands of leases may change at once, and share one statement.</summary>

@@ -35,12 +35,12 @@ public sealed class WitnessMarkTests : LeasedCluster
 
         Switch(blue, "idle");
         Switch(green, "live");
-        Assert.InRange(UntilRun(2, 30), 0, 12);
+        Assert.InRange(UntilRun(2, 30), 0, 16);
         Assert.Equal([green[0]], Job.Holders);
 
         Switch(green, "idle");
         Switch(blue, "live");
-        Assert.InRange(UntilRun(3, 30), 0, 5);
+        Assert.InRange(UntilRun(3, 30), 0, 10);
         Assert.Contains(Assert.Single(Job.Holders), blue);
         JobHistory.CheckStrictly(Job.History);
     }
@@ -206,6 +206,54 @@ public sealed class WitnessMarkTests : LeasedCluster
         Cluster.Run(200);
 
         Assert.Equal(older, Job.Holders);
+        JobHistory.CheckStrictly(Job.History);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R24_7_A_handover_does_not_wait_for_a_slow_database(bool isByTags)
+    {
+        var holder = Start("live");
+        UntilRun(1, 20);
+        _database.LeastSeconds = 0.6;
+        var successor = Start("live", holder);
+        Cluster.Run(1);
+
+        if (isByTags)
+        {
+            Switch([holder], "idle");
+        }
+        else
+        {
+            holder.Process.Stop();
+        }
+
+        Assert.InRange(UntilRun(2, 10), 0, 0.5);
+        Assert.Equal([successor], Job.Holders);
+    }
+
+    [Fact]
+    public void R24_7_The_mark_of_a_holder_covers_a_successor_whose_own_mark_is_late()
+    {
+        var waiting = Start("live");
+        UntilRun(1, 20);
+        Switch([waiting], "idle");
+        var holder = Start("live");
+        var successor = Start("idle", holder);
+        UntilRun(2, 30);
+        Switch([waiting], "live");
+        Cluster.Run(10);
+
+        _database.Unreached.Add(successor);
+        Switch([successor], "live");
+        Cluster.Run(0.5);
+        Switch([holder], "idle");
+        Cluster.Run(2.4);
+        _database.Heal();
+        Cluster.Run(30);
+
+        Assert.Equal([successor], Job.Holders);
         JobHistory.CheckStrictly(Job.History);
     }
 
