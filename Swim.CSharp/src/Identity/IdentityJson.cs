@@ -9,8 +9,10 @@ namespace Swim;
 /// The JSON of an identity for which the program has no converter. It also reads the default identity, which stands for "none" in
 /// events and evidence.
 /// </summary>
-/// <param name="fields">The contract by which the identity is an object; null if it is a string.</param>
-internal sealed class IdentityJson(JsonTypeInfo<IdentityFields>? fields) : JsonConverter<NodeIdentity>
+/// <param name="fields">The contract by which the identity is an object.</param>
+/// <param name="isObject">Whether it writes an object in place of a string. It reads both, because another program may have other options.</param>
+internal sealed class IdentityJson(JsonTypeInfo<IdentityFields> fields, bool isObject)
+    : JsonConverter<NodeIdentity>
 {
     private static readonly NodeIdentityJsonConverter Text = new();
     private static readonly string None = default(NodeIdentity).ToString();
@@ -21,7 +23,7 @@ internal sealed class IdentityJson(JsonTypeInfo<IdentityFields>? fields) : JsonC
         JsonSerializerOptions options
     )
     {
-        if (fields is not null && reader.TokenType == JsonTokenType.StartObject)
+        if (reader.TokenType == JsonTokenType.StartObject)
         {
             return
                 JsonSerializer.Deserialize(ref reader, fields).TryGet(out var identity) || identity == default
@@ -34,7 +36,7 @@ internal sealed class IdentityJson(JsonTypeInfo<IdentityFields>? fields) : JsonC
 
     public override void Write(Utf8JsonWriter writer, NodeIdentity value, JsonSerializerOptions options)
     {
-        if (fields is null)
+        if (!isObject)
         {
             Text.Write(writer, value, options);
             return;

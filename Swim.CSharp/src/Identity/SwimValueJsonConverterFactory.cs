@@ -7,7 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace Swim;
 
 /// <summary>
-/// Converts the identities, endpoints, networks and sets of names in Swim's values to and from JSON. Those
+/// Converts the identities, endpoints and networks in Swim's values to and from JSON. Those
 /// values name this class in their attributes, so a program need not register it.
 /// </summary>
 /// <remarks>
@@ -22,8 +22,7 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
     public override bool CanConvert(Type typeToConvert) =>
         typeToConvert == typeof(NodeIdentity)
         || typeToConvert == typeof(IPEndPoint)
-        || typeToConvert == typeof(IReadOnlyList<IPNetwork>)
-        || typeToConvert == typeof(IReadOnlySet<string>);
+        || typeToConvert == typeof(IReadOnlyList<IPNetwork>);
 
     /// <inheritdoc />
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
@@ -32,17 +31,11 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
 
         if (typeToConvert == typeof(NodeIdentity))
         {
-            return new IdentityJson(ConvertsAddresses(options) ? Contract<IdentityFields>(options) : null);
+            return new IdentityJson(Contract<IdentityFields>(options), isObject: ConvertsAddresses(options));
         }
 
-        // .NET 10 cannot read an IReadOnlySet.
-        return typeToConvert == typeof(IReadOnlySet<string>)
-                ? new Substitute<IReadOnlySet<string>, HashSet<string>>(
-                    Contract<HashSet<string>>(options),
-                    set => [.. set]
-                )
-            : typeToConvert == typeof(IPEndPoint)
-                ? new Substitute<IPEndPoint, IPEndPoint>(Contract<IPEndPoint>(options), endPoint => endPoint)
+        return typeToConvert == typeof(IPEndPoint)
+            ? new Substitute<IPEndPoint, IPEndPoint>(Contract<IPEndPoint>(options), endPoint => endPoint)
             : new Substitute<IReadOnlyList<IPNetwork>, IPNetwork[]>(
                 Contract<IPNetwork[]>(options),
                 list => [.. list]
@@ -117,5 +110,4 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
 
 [JsonSerializable(typeof(IdentityFields))]
 [JsonSerializable(typeof(IPNetwork[]))]
-[JsonSerializable(typeof(HashSet<string>))]
 internal sealed partial class ValueJson : JsonSerializerContext;

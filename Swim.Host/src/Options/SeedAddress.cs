@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Net;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Swim.Host;
@@ -19,11 +20,11 @@ public sealed record SeedAddress
     /// <summary>Creates a seed from the values of its properties, as System.Text.Json does when it reads them.</summary>
     /// <param name="host">The host, as <see cref="Host"/> has it.</param>
     /// <param name="port">The port, as <see cref="Port"/> has it.</param>
-    /// <exception cref="FormatException"><see cref="Parse"/> refuses the seed.</exception>
+    /// <exception cref="JsonException"><see cref="Parse"/> refuses the seed.</exception>
     [JsonConstructor]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public SeedAddress(string host, int port)
-        : this(Parse(port == 0 ? host : $"{host}:{port}")) { }
+        : this(ParseJson(port == 0 ? $"{host}" : $"{host}:{port}")) { }
 
     /// <summary>The DNS name or IP address of the seed.</summary>
     public string Host { get; }
@@ -119,4 +120,17 @@ public sealed record SeedAddress
     /// <summary>Whether a name begins with a service and a protocol, as <c>_swim._udp</c>.</summary>
     internal static bool IsServiceName(string text) =>
         text.StartsWith('_') && text.Split('.', 3) is [{ Length: > 1 }, ['_', _, ..], { Length: > 0 }];
+
+    // ASP.NET Core answers 400 for a bad body only if the serializer throws a JsonException.
+    private static SeedAddress ParseJson(string text)
+    {
+        try
+        {
+            return Parse(text);
+        }
+        catch (FormatException exception)
+        {
+            throw new JsonException(exception.Message, exception);
+        }
+    }
 }

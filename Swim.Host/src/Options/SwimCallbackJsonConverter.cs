@@ -1,7 +1,9 @@
 using System.Collections;
+using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Host;
 
@@ -15,14 +17,34 @@ namespace Swim.Host;
 public sealed class SwimCallbackJsonConverter<T> : JsonConverter<T>
     where T : class
 {
-    /// <summary>Throws a <see cref="NotSupportedException"/>, because JSON cannot hold a callback.</summary>
-    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        throw new NotSupportedException("A callback cannot be read from JSON.");
+    /// <summary>Reads only an empty dictionary, because JSON cannot hold a callback.</summary>
+    /// <exception cref="NotSupportedException">The value is anything else, and the options have no converter for it.</exception>
+    public override T? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        if (OwnContract(options) is { } own)
+        {
+            return JsonSerializer.Deserialize(ref reader, own);
+        }
+
+        var isEmpty =
+            reader.TokenType == JsonTokenType.StartObject
+            && reader.Read()
+            && reader.TokenType == JsonTokenType.EndObject;
+        return isEmpty && ReadOnlyDictionary<string, QueryHandler>.Empty is T none
+            ? none
+            : throw new NotSupportedException("A callback cannot be read from JSON.");
+    }
 
     /// <summary>Writes null in place of each callback.</summary>
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(writer);
+
+        if (OwnContract(options) is { } own)
+        {
+            JsonSerializer.Serialize(writer, value, own);
+            return;
+        }
 
         if (value is not IDictionary callbacks)
         {
@@ -39,4 +61,11 @@ public sealed class SwimCallbackJsonConverter<T> : JsonConverter<T>
 
         writer.WriteEndObject();
     }
+
+    // An attribute would otherwise override the converter that a program has for such callbacks.
+    private static JsonTypeInfo<T>? OwnContract(JsonSerializerOptions options) =>
+        options.Converters.Any(one => one is not SwimCallbackJsonConverter<T> && one.CanConvert(typeof(T)))
+        && options.TryGetTypeInfo(typeof(T), out var contract)
+            ? (JsonTypeInfo<T>)contract
+            : null;
 }

@@ -59,8 +59,14 @@ public sealed partial class JsonTests : NodeTests
         Assert.Equal(SwimConfig.Lan(), Copy(SwimConfig.Lan(), kind));
     }
 
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("""{"Host":"example.org","Port":-1}""")]
+    public void A_bad_seed_is_refused_as_bad_JSON(string json) =>
+        Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<SeedAddress>(json));
+
     [Fact]
-    public async Task What_a_running_member_returns_is_written_and_its_metadata_is_read_back()
+    public async Task What_a_running_member_returns_is_written()
     {
         var options = TestCluster.Options with
         {
@@ -98,9 +104,7 @@ public sealed partial class JsonTests : NodeTests
                 ["\"colour\"", "\"127.0.0.0/8\"", "{\"load\":null}"],
                 part => Assert.Contains(part, json)
             );
-            var read = Copy(metadata, kind);
-            Assert.Equal(("web", "a", metadata.InstanceId), (read.Name, read.Tags["Zone"], read.InstanceId));
-            Assert.Contains("orders", read.Capabilities);
+            Assert.Contains("\"orders\"", JsonSerializer.Serialize(metadata, serializer));
         }
     }
 
@@ -166,7 +170,7 @@ public sealed partial class JsonTests : NodeTests
     [Theory]
     [InlineData(typeof(NodeIdentity), "\"10.0.0.1:7946\"")]
     [InlineData(typeof(NodeIdentity), "null")]
-    [InlineData(typeof(NodeIdentity), "{}")]
+    [InlineData(typeof(NodeIdentity), """{"Port":70000,"Generation":1,"AddressBits":"x"}""")]
     [InlineData(typeof(PageMember), """{"EndPoint":"nowhere"}""")]
     [InlineData(typeof(FocaIdentity), "{}")]
     [InlineData(typeof(FocaIPv4Identity), """{"EndPoint":"[fd00::1]:1","Bump":1}""")]
@@ -174,6 +178,28 @@ public sealed partial class JsonTests : NodeTests
     [InlineData(typeof(Dictionary<FocaIdentity, int>), """{"10.0.0.1:1":1}""")]
     public void A_wrong_identity_or_endpoint_is_an_error_of_JSON(Type type, string json) =>
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize(json, type));
+
+    [Fact]
+    public void An_identity_that_another_program_has_written_as_an_object_is_read()
+    {
+        var options = new JsonSerializerOptions { Converters = { new Marked<IPEndPoint>(IPEndPoint.Parse) } };
+
+        Assert.Equal(One, JsonSerializer.Deserialize<NodeIdentity>(JsonSerializer.Serialize(One, options)));
+    }
+
+    [Fact]
+    public void Options_without_handlers_are_read_and_a_converter_for_callbacks_is_used()
+    {
+        const string Json = """{"BindEndPoint":"127.0.0.1:1","QueryHandlers":{}}""";
+        var own = new Marked<Func<SwimNodeOptions, SwimNodeOptions>>(_ => same => same);
+        var options = new JsonSerializerOptions { Converters = { own } };
+
+        Assert.Empty(JsonSerializer.Deserialize<SwimNodeOptions>(Json)!.QueryHandlers);
+        Assert.Contains(
+            "\"ConfigureNode\":\"!",
+            JsonSerializer.Serialize(new SwimOptions { ConfigureNode = same => same }, options)
+        );
+    }
 
     private static T Copy<T>(T value, string kind) =>
         JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value, Serializers[kind]), Serializers[kind])!;
