@@ -10,13 +10,6 @@ public sealed class SharedWitnessSimulationTests
     public void R24_7_A_job_never_runs_in_two_clusters_and_ends_up_in_one_that_wants_it() =>
         RandomRuns.Play(1, 20, Play);
 
-    /// <summary>In these runs, a member that is no voter has a mark while the only voter of its cluster waits for an older process.</summary>
-    [Theory]
-    [InlineData(219)]
-    [InlineData(1087)]
-    public void R24_7_A_member_that_cannot_claim_reads_on_and_gives_way_to_an_older_mark(int randomSeed) =>
-        Play(randomSeed);
-
     private static void Play(int randomSeed)
     {
         var cluster = new VirtualCluster(randomSeed);

@@ -133,43 +133,51 @@ public sealed class WitnessMarkTests : LeasedCluster
         Assert.InRange(UntilRun(2, 5), 0, 0.5);
     }
 
-    [Fact]
-    public void R24_7_A_waiting_older_side_does_not_delay_a_handover_within_the_younger_side()
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 22)]
+    public void R24_7_A_waiting_older_side_does_not_delay_a_takeover_within_the_younger_side(
+        bool isLost,
+        int seconds
+    )
     {
         var older = Side(1, "idle");
         var younger = Side(3, "live");
         UntilRun(1, 20);
         Switch(older, "live");
         Cluster.Run(20);
-        younger[0].Process.Stop();
 
-        Assert.InRange(UntilRun(2, 30), 0, 1);
+        if (isLost)
+        {
+            younger[0].Lose();
+        }
+        else
+        {
+            younger[0].Process.Stop();
+        }
+
+        Assert.InRange(UntilRun(2, 30), 0, seconds);
         Assert.Contains(Assert.Single(Job.Holders), younger);
     }
 
     [Fact]
-    public void R24_7_A_member_that_has_heard_the_holder_but_is_no_voter_gives_way()
+    public void R24_7_A_member_that_cannot_claim_reads_on_and_gives_way_to_an_older_mark()
     {
-        var older = Side(1, "idle");
-        var other = Start("idle");
-        var holder = Start("live", other);
+        var oldest = Side(1, "idle");
+        var noVoter = Start("idle");
+        var voter = Start("live", noVoter);
         UntilRun(1, 20);
-        Switch([other], "live");
+        Switch([voter], "idle");
+        var youngest = Start("live");
+        UntilRun(2, 30);
+        Switch([noVoter, voter], "live");
+        Cluster.Run(20);
+        Switch(oldest, "live");
+        Cluster.Run(5);
+        Switch([youngest], "idle");
 
-        // The holder releases the lease before the first grant of the other member has made that one a voter.
-        Cluster.Happened = () =>
-        {
-            if (other.Process.Job!.Lease.LastHolder is not null)
-            {
-                Cluster.Happened = null;
-                Switch([holder], "idle");
-                Switch(older, "live");
-                Cluster.After(0.02, () => Switch([holder], "live"));
-            }
-        };
-        Cluster.Run(40);
-
-        Assert.Single(Job.Holders);
+        UntilRun(3, 30);
+        Assert.Equal(oldest, Job.Holders);
     }
 
     [Theory]
