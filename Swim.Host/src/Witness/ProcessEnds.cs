@@ -13,8 +13,6 @@ internal sealed class ProcessEnds(IMemberContext member)
     /// <summary>A running process has renewed its row after this time, unless the renewal is late.</summary>
     public static readonly TimeSpan StillTime = WitnessKeeper.RenewPeriod * 1.25;
 
-    public const string RemovalCommand = "swim remove";
-
     private const int MaxInquiries = 1024;
 
     private readonly MemberWitness _witness = MemberWitness.Of(member);
@@ -39,7 +37,7 @@ internal sealed class ProcessEnds(IMemberContext member)
 
     /// <summary>The commands that remove processes. The quotation marks keep a log from replacing an identity with a name.</summary>
     public static string RemovalCommands(IEnumerable<NodeIdentity> processes) =>
-        string.Join("; ", processes.Select(process => $"{RemovalCommand} \"{process}\""));
+        string.Join("; ", processes.Select(process => $"swim remove \"{process}\""));
 
     /// <summary>
     /// Whether a process has ended, by all evidence. A witness can also confirm signs that a firewall around this member might have given. The

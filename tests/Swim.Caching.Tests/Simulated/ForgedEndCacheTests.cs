@@ -118,6 +118,7 @@ public sealed class ForgedEndCacheTests : CacheTest
 
         var advice = all[0].Log.Entries(3)[^1].Message;
         Assert.All(crashed, process => Assert.Contains($"swim remove \"{process}\"", advice));
+        Assert.True(all[0].Backplane.Report().AsksForRemoval);
     }
 
     [Theory]

@@ -18,6 +18,7 @@ internal sealed record Clearing(DateTimeOffset At, string Reason, string Why);
 /// <param name="MaxDelay">The longest of these delays.</param>
 /// <param name="Clearings">How often its memory was cleared.</param>
 /// <param name="RecentClearings">The latest of these, the latest last.</param>
+/// <param name="AsksForRemoval">Whether the doubt names processes that an operator has to remove; null in the report of an earlier release.</param>
 internal sealed record CacheReport(
     string Topic,
     bool IsTrusted,
@@ -27,7 +28,8 @@ internal sealed record CacheReport(
     double? MedianDelay,
     double? MaxDelay,
     long Clearings,
-    Clearing[] RecentClearings
+    Clearing[] RecentClearings,
+    bool? AsksForRemoval = null
 );
 
 [JsonSourceGenerationOptions(
@@ -64,7 +66,7 @@ internal sealed class CacheHistory
         Keep(_clearings, clearing, MaxClearings);
     }
 
-    public CacheReport Report(string topic, bool isTrusted, string? doubt)
+    public CacheReport Report(string topic, bool isTrusted, string? doubt, bool asksForRemoval)
     {
         double[] delays = [.. _delays.Order()];
         double? median = delays.Length == 0 ? null : delays[delays.Length / 2];
@@ -78,7 +80,8 @@ internal sealed class CacheHistory
             median,
             longest,
             _cleared,
-            [.. _clearings]
+            [.. _clearings],
+            asksForRemoval
         );
     }
 

@@ -138,9 +138,7 @@ internal sealed class CachesPage : IDashboardPage
 
     /// <summary>Strict instances may wait for different processes, and an operator needs the commands for all of them.</summary>
     private static string? RemovalAdviceOf(CacheReport cache) =>
-        cache.Doubt?.Contains(ProcessEnds.RemovalCommand, StringComparison.Ordinal) == true
-            ? cache.Doubt
-            : null;
+        cache.AsksForRemoval == false ? null : cache.Doubt;
 
     /// <summary>One sentence for all instances of a cache that are in the same condition, because one crash clears them all.</summary>
     private static PageTrouble TroubleOf(List<Instance> instances)

@@ -26,7 +26,8 @@ internal sealed class TrustReport(
     public CacheReport Read(bool isStopped)
     {
         var doubt = _hasWarned || isStopped ? whyUnconfirmed() : null;
-        return memory.History.Report(Topic, memory.Metrics.IsTrusted && !isStopped, doubt);
+        var asksForRemoval = _hasWarned && !isStopped && absences.AwaitingRemoval.Length > 0;
+        return memory.History.Report(Topic, memory.Metrics.IsTrusted && !isStopped, doubt, asksForRemoval);
     }
 
     /// <param name="isComplete">Whether the cache has caught up, and hears all instances.</param>
