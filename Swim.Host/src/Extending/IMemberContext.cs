@@ -77,6 +77,9 @@ internal interface IMemberContext
     /// <summary>R20.16: has the health check fail if this task, which is to run as long as the member, ends with an exception.</summary>
     void Watch(string part, Task running);
 
+    /// <summary>Runs and watches a task that calls the application's code. It does not get the execution context of the member's starter.</summary>
+    Task Run(string part, Func<Task> work);
+
     /// <summary>Calls an extension of another member, although this member need not have it.</summary>
     Task<ReadOnlyMemory<byte>> CallAsync(
         NodeIdentity to,

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Swim.Host;
 
-/// <summary>How far a member is in its life.</summary>
+/// <summary>What an extension knows of its member's <see cref="Life"/>.</summary>
 internal enum MemberPhase
 {
     /// <summary>The member of a service starts after all other services of the host.</summary>
@@ -62,7 +62,7 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     /// <summary>The processes that have left lately. The snapshot forgets a leave when another process takes the address.</summary>
     public IReadOnlySet<NodeIdentity> RecentLeaves { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
 
-    /// <inheritdoc cref="JoinHandover.IsIncomplete"/>
+    /// <summary>Whether it knows a cluster, and may still lack the metadata of its members.</summary>
     public bool IsJoinIncomplete { get; init; }
 
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
@@ -81,6 +81,16 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     /// <summary>Whether it lacks the metadata of a member while its join is incomplete. Otherwise such a member has published none, or is new.</summary>
     public bool AwaitsMetadata => IsJoinIncomplete && Snapshot!.LacksAnyMetadata();
+
+    public static MemberPhase PhaseOf(Life life) =>
+        life switch
+        {
+            { Stage: LifeStage.Stopped } => MemberPhase.Stopped,
+            { IsDefunct: true } => MemberPhase.Left,
+            { HasJoined: true } => MemberPhase.Joined,
+            { Stage: LifeStage.Seeking } => MemberPhase.Joining,
+            _ => MemberPhase.Syncing,
+        };
 
     /// <summary>Whether the others show the same, so that only their snapshots may differ.</summary>
     public bool HasFactsOf(MemberView other) => this with { Snapshot = other.Snapshot } == other;

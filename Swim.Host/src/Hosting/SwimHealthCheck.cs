@@ -24,9 +24,9 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
         CancellationToken cancellationToken = default
     )
     {
-        if (service.Running is { IsFetchingState: true } node)
+        if (service.Running is { Life.IsFetching: true } node)
         {
-            await node.WaitForStateAsync()
+            await node.WaitForLifeAsync(life => !life.IsFetching)
                 .WaitAsync(StateWait, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -42,6 +42,7 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
         }
 
         var minimumMembers = service.Settings.MinimumMembers;
+        var readiness = node.Readiness;
         var snapshot = node.Snapshot;
         var hints = node.Hints;
         var isolation = hints.FirstOrDefault(hint => hint.IsOfIsolation);
@@ -83,18 +84,16 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
             .ToList();
         var hint = own.Count > 0 ? $". {string.Join(' ', own)}" : "";
 
-        return snapshot.ConnectionState switch
+        return readiness switch
         {
-            ConnectionState.Defunct when snapshot.HasLeft => new(failure, "left the cluster", null, data),
-            ConnectionState.Defunct => new(failure, "declared down by the cluster", null, data),
+            Readiness.Left => new(failure, "left the cluster", null, data),
+            Readiness.DeclaredDown => new(failure, "declared down by the cluster", null, data),
             _ when ThreadStarter.Shared.Waiting is [_, ..] threads => Degraded(
                 $"the system refuses threads: {Listed(threads)}{hint}"
             ),
             _ when count < minimumMembers => Degraded($"{count} of at least {minimumMembers} members{hint}"),
-            _ when node.IsUnanswered || node.IsJoining => Degraded(
-                $"no seed has let this member in yet{hint}"
-            ),
-            _ when node.IsFetchingState => Degraded($"the shared state is still arriving{hint}"),
+            Readiness.Unadmitted => Degraded($"no seed has let this member in yet{hint}"),
+            Readiness.Fetching => Degraded($"the shared state is still arriving{hint}"),
             _ => HealthCheckResult.Healthy($"{count} {(count == 1 ? "member" : "members")}{hint}", data),
         };
 

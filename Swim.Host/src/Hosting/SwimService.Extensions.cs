@@ -71,21 +71,9 @@ internal sealed partial class SwimService
     /// <summary>A tool may return from its main method without stopping its host, and what it has sent must still arrive.</summary>
     public void FinishAtExit(object? sender, EventArgs arguments)
     {
-        using var limit = new CancellationTokenSource(2 * Settings.LeaveTimeout);
-        _context?.FinishAsync(Ending.Exit, limit.Token).Wait(3 * Settings.LeaveTimeout);
-        _context?.FlushLogAsync().Wait(Settings.LeaveTimeout);
-    }
-
-    /// <summary>A host can be disposed without being stopped. If it was stopped, its last requests may have made new work.</summary>
-    private async Task FinishBeforeDisposalAsync()
-    {
-        AppDomain.CurrentDomain.ProcessExit -= FinishAtExit;
-
-        if (_context is { } context)
-        {
-            using var limit = new CancellationTokenSource(Leaving.UsualTime);
-            await context.FinishAsync(Ending.Stop, limit.Token).ConfigureAwait(false);
-        }
+        using var limit = new CancellationTokenSource(StopTimes.Exit);
+        _context?.FinishAsync(Ending.Exit, limit.Token).Wait(StopTimes.StarvedExit);
+        _context?.FlushLogAsync().Wait(StopTimes.Log);
     }
 
     /// <summary>

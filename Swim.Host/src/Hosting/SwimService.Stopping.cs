@@ -3,10 +3,12 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Swim.Host;
 
 /// <content>The end of the member, which comes before that of any other service of the host.</content>
-internal sealed partial class SwimService
+internal sealed partial class SwimService : IStoppingHost
 {
     /// <summary>Whether the host stops, and the member told the others to send it no new work.</summary>
     public bool IsDraining { get; private set; }
+
+    private StopTimes StopTimes => new(Settings.LeaveTimeout);
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
@@ -17,9 +19,7 @@ internal sealed partial class SwimService
 
         try
         {
-            await node
-                .Stop.BeginAsync(() => DrainAsync(node, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+            await node.Stop.BeginAsync(this, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {
@@ -27,10 +27,20 @@ internal sealed partial class SwimService
         }
     }
 
-    /// <summary>Work in progress may need the other members, so the member does not leave at once.</summary>
-    private async Task DrainAsync(SwimNode node, CancellationToken cancellationToken)
+    public async Task WithdrawAsync()
     {
-        if (Settings.DrainTime is not { Ticks: > 0 } time || node.Members.Count == 0)
+        await Task.WhenAll(_databases.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
+        Running = null;
+    }
+
+    /// <summary>Work in progress may need the other members, so the member does not leave at once.</summary>
+    public async Task DrainAsync(CancellationToken limit)
+    {
+        if (
+            Settings.DrainTime is not { Ticks: > 0 } time
+            || Running is not { } node
+            || node.Members.Count == 0
+        )
         {
             return;
         }
@@ -40,7 +50,7 @@ internal sealed partial class SwimService
 
         try
         {
-            await _tags.DrainAsync(node, cancellationToken).ConfigureAwait(false);
+            await _tags.DrainAsync(node, limit).ConfigureAwait(false);
         }
         catch (SwimException exception) when (exception.Error == SwimError.NotConnected)
         {
@@ -49,10 +59,9 @@ internal sealed partial class SwimService
         }
 
         var clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        await Task.Delay(time, clock, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(time, clock, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        if (cancellationToken.IsCancellationRequested)
+        if (limit.IsCancellationRequested)
         {
             Log.DoubtfulSetting(
                 Logger,

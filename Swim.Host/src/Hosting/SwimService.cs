@@ -241,17 +241,19 @@ internal sealed partial class SwimService(
 
     private async Task EndMemberAsync()
     {
-        await FinishBeforeDisposalAsync().ConfigureAwait(false);
-        await Task.WhenAll(_databases.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);
+        AppDomain.CurrentDomain.ProcessExit -= FinishAtExit;
 
         if (Running is { } node)
         {
-            Running = null;
-            await node.DisposeAsync().ConfigureAwait(false);
+            await node.Stop.EndAsync(this).ConfigureAwait(false);
+        }
+        else
+        {
+            // The member has never started, but services may have used its context.
+            _context?.Stop();
+            _context?.Messenger.Close();
         }
 
-        _context?.Stop();
-        await StopHandlersAsync().ConfigureAwait(false);
         _seedsFile?.Dispose();
         _keysFile?.Dispose();
 

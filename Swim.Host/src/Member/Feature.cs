@@ -13,7 +13,13 @@ internal abstract class Feature
     /// <summary>Whether it wants every tick of the member, even before <see cref="DueAt"/>, because it goes by another clock.</summary>
     public virtual bool IsPolled => false;
 
+    /// <summary>The first call.</summary>
+    public virtual void Start() { }
+
     public virtual void Tick() { }
+
+    /// <summary>The member's life has changed. All features hear that before any of them gets the event that has caused it.</summary>
+    public virtual void LifeChanged(Life before, Life after) { }
 
     /// <summary>An event, after the state has changed (R3.3).</summary>
     public virtual void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) { }
@@ -95,9 +101,6 @@ internal abstract record Finding
 
     /// <summary>This member takes part again after it left (R6.3), or under another identity (R6.2).</summary>
     public sealed record Returned : Finding;
-
-    /// <summary>This member takes part again after it was Defunct (R6.3). <see cref="Returned"/> follows.</summary>
-    public sealed record Rejoined : Finding;
 
     /// <summary>This member has left, and needs its current seeds to find a successor (R17.8).</summary>
     public sealed record SeedsWanted : Finding;

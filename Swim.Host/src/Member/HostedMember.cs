@@ -19,7 +19,8 @@ internal sealed partial class HostedMember
         SwimInstance<NodeIdentity> instance,
         MemberClock clock,
         NodeTelemetry telemetry,
-        IMemberEffects effects
+        IMemberEffects effects,
+        Life life
     )
     {
         (Options, Instance, Clock, Telemetry, _effects) = (options, instance, clock, telemetry, effects);
@@ -34,6 +35,7 @@ internal sealed partial class HostedMember
         Logger = log;
         (Repeats, _lateness) = (new(Logger, clock), new(this));
         Metadata = new OwnMetadata(this);
+        Life = new MemberLife(instance, life, TellLife);
         Writes = new OwnWrites(this);
         Runtime = new Route(this);
         _health = new HostHealth(options.Config);
@@ -52,7 +54,9 @@ internal sealed partial class HostedMember
     public PacketGuard Guard { get; }
     public OwnMetadata Metadata { get; }
     public OwnWrites Writes { get; }
-    public bool IsStopped { get; private set; }
+    public MemberLife Life { get; }
+
+    public bool IsStopped => Life.Now.Stage == LifeStage.Stopped;
 
     public NodeIdentity Identity => Instance.Identity;
 
@@ -94,6 +98,7 @@ internal sealed partial class HostedMember
             }
         };
         Instance.Watch(Telemetry);
+        Array.ForEach(_features, feature => feature.Start());
         Metadata.Begin();
     }
 
@@ -161,16 +166,20 @@ internal sealed partial class HostedMember
     /// <summary>After it only the ends of errands may come, while it <see cref="IsSaving"/>.</summary>
     public void Stop()
     {
-        IsStopped = true;
+        Life.Become(LifeStage.Stopped);
         Array.ForEach(_features, feature => feature.Stop());
         Guard.Dispose();
     }
 
-    /// <summary>R6.3: takes part again.</summary>
+    /// <summary>R6.3: takes part again. It fetches the items again, because it has missed writes and leaves meanwhile.</summary>
     public void Rejoin()
     {
         Instance.ReuseDownIdentity(Runtime);
-        Notice(new Finding.Rejoined());
+        Life.Become(
+            Snapshot.Members.Count == 0 ? LifeStage.Alone
+            : Options.Config.Syncs ? LifeStage.Fetching
+            : LifeStage.Ready
+        );
         Notice(new Finding.Returned());
     }
 
@@ -218,9 +227,13 @@ internal sealed partial class HostedMember
         }
     }
 
+    private void TellLife(Life before, Life after) =>
+        Array.ForEach(_features, feature => feature.LifeChanged(before, after));
+
     private void Tell(in SwimEvent<NodeIdentity> occurred)
     {
         Telemetry.Occurred(occurred);
+        Life.Follow(occurred.Kind);
         var snapshot = Snapshot;
 
         foreach (var feature in _features)

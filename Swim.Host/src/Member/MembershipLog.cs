@@ -20,7 +20,7 @@ internal sealed class MembershipLog(HostedMember member) : Feature
         }
 
         // Members that stop together see each other leave before their own leave, which is no reason for a warning.
-        if (occurred.Kind == SwimEventKind.Idle && member.Writes.AcceptsLate)
+        if (occurred.Kind == SwimEventKind.Idle && member.Life.Now.IsStopping)
         {
             return;
         }

@@ -48,7 +48,7 @@ internal sealed class OwnMetadata(HostedMember member)
     public void SetTags(Dictionary<string, string> tags)
     {
         // Tags end with their member, so no other member needs a change during its last requests.
-        if (member.Writes.AreLate)
+        if (member.Life.Now.IsFinishing)
         {
             _tags = tags;
             return;

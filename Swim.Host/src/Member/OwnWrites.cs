@@ -6,12 +6,6 @@ internal sealed class OwnWrites(HostedMember member)
     // Others would refuse a version from a clock beyond this year (R17.2), and with it all later writes of this member.
     private const int LastPlausibleYear = 2090;
 
-    /// <summary>Whether the member stops, and still hands over what its application writes.</summary>
-    public bool AcceptsLate { get; set; }
-
-    /// <summary>Whether the member has left, and its application has not stopped yet.</summary>
-    public bool AreLate => AcceptsLate && member.Snapshot.HasLeft;
-
     /// <summary>Sets a key of the application. The value replaces all that were written earlier by the clock, even those that are unknown here.</summary>
     /// <param name="mark">The mark of a lifetime or a removal (R17.4); null for none.</param>
     public void SetState(string key, ReadOnlyMemory<byte> value, NodeIdentity? mark = null)
@@ -26,7 +20,7 @@ internal sealed class OwnWrites(HostedMember member)
 
     public void Publish(string name, ReadOnlyMemory<byte> payload)
     {
-        if (AreLate)
+        if (member.Life.Now.IsFinishing)
         {
             member.Instance.PublishLateEvent(name, payload, member.Runtime);
             NoteIfLate();
@@ -46,7 +40,7 @@ internal sealed class OwnWrites(HostedMember member)
 
     private void Set(ulong time, string key, ReadOnlyMemory<byte> value, NodeIdentity owner)
     {
-        if (member.Snapshot.HasLeft && !AcceptsLate)
+        if (member.Life.Now is { Stage: LifeStage.Left, IsStopping: false })
         {
             throw new SwimException(
                 SwimError.NotConnected,
@@ -60,7 +54,7 @@ internal sealed class OwnWrites(HostedMember member)
 
     private void NoteIfLate()
     {
-        if (AreLate)
+        if (member.Life.Now.IsFinishing)
         {
             member.Notice(new Finding.WroteLate());
         }

@@ -29,7 +29,6 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
 
     private OwnFacts? _told;
     private int _waitingSegments;
-    private bool _hasJoined;
     private MemberOffer? _undeclared;
     private volatile SwimSnapshot<NodeIdentity>? _snapshotAtJoin;
 
@@ -67,18 +66,15 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
             }
         });
 
-        if (_hasJoined)
+        if (member.Life.Now.HasJoined)
         {
             TellJoined();
         }
     }
 
-    /// <summary>The member has joined and has the metadata of the others, or acts alone.</summary>
-    public void Joined()
+    public override void LifeChanged(Life before, Life after)
     {
-        _hasJoined = true;
-
-        if (_told is not null)
+        if (_told is not null && after.HasJoined && !before.HasJoined)
         {
             TellJoined();
         }

@@ -23,7 +23,6 @@ internal sealed record Surroundings(
     Func<RecordingOptions, RecordingWriter<NodeIdentity>> OpenRecording,
     Feature Watcher,
     Action<ClusterEvent> Published,
-    Action Joined,
     Action<Action<Messenger>> PostToMessenger,
     CheckBoard Checks,
     TimeProvider StopClock
@@ -37,8 +36,7 @@ internal sealed class AssembledMember
 
     public AssembledMember(SwimNodeOptions options, Surroundings world, InstanceMaker create)
     {
-        Member = Create(options, world, create, out var signatures);
-        var identity = Member.Identity;
+        var identity = FirstIdentity(world.Advertised, world);
 
         // All members can have the same list of seeds: each leaves out itself.
         var given = options.Seeds.Where(seed =>
@@ -47,18 +45,19 @@ internal sealed class AssembledMember
         var seeds = given
             .Union(world.Remembered?.Members.Select(at => SeedAddress.Parse($"{at}")) ?? [])
             .ToArray();
+        var hasSeeds = seeds.Length + options.SeedProviders.Count > 0;
+        Member = Create(options, world, create, identity, hasSeeds, out var signatures);
         var silent = new SilentSeeds(Member);
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
-        Joiner = seeds.Length + options.SeedProviders.Count > 0 ? new Joiner(Member, seeds, silent) : null;
+        Joiner = hasSeeds ? new Joiner(Member, seeds, silent) : null;
         (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local, Joiner is not null));
         Member.Guard.KeysOfAbsent = Keys.Rotation.KeysOfAbsent;
         Lifetimes = new StateLifetimes(Member);
-        Handovers = new(Member, world.StopClock, Lifetimes, Joiner is null ? null : () => Joiner.Seeds);
+        Handovers = new(Member, world.StopClock, Lifetimes, () => Joiner?.Seeds ?? AskedSeeds.None);
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
         EndWatch = new EndWatch(Member, world.PostToMessenger);
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
         Diagnosis.Hints.Changed = ExtensionFeed.LookSoon;
-        Arrival = new Arrival(Member, Joiner is not null, () => Arrived(world.Joined));
         var checkup = new Checkup(Member, Diagnosis.Hints, world.Checks.ReadAdvice);
         Member.Start([
             Diagnosis,
@@ -69,7 +68,7 @@ internal sealed class AssembledMember
             new ClockFollower(Member),
             new Displacements(Member),
             .. Handovers.Features,
-            Arrival,
+            new Arrival(Member, hasSeeds),
             Joiner,
             silent,
             Joiner is null ? null : new VacantSeeds(Member),
@@ -116,19 +115,31 @@ internal sealed class AssembledMember
     public SilentMembers Silent { get; }
     public EndWatch EndWatch { get; }
     public ExtensionFeed ExtensionFeed { get; }
-    public Arrival Arrival { get; }
     public Handovers Handovers { get; }
-    public FirstSync FirstSync => Handovers.FirstSync;
     public JoinRequests JoinRequests { get; }
     public RemovedMembers Removed { get; }
 
     /// <summary>Null without seeds and providers.</summary>
     public Joiner? Joiner { get; }
 
+    /// <summary>Says whether the member can take work, as far as its life decides that. Any thread may call it.</summary>
+    public Readiness ReadReadiness() =>
+        Member.Life.Now.Stage switch
+        {
+            LifeStage.Down => Readiness.DeclaredDown,
+            LifeStage.Left or LifeStage.Stopped => Readiness.Left,
+            LifeStage.Seeking => Readiness.Unadmitted,
+            _ when Diagnosis.Joining.IsUnanswered => Readiness.Unadmitted,
+            LifeStage.Fetching => Readiness.Fetching,
+            _ => Readiness.Ready,
+        };
+
     private static HostedMember Create(
         SwimNodeOptions options,
         Surroundings world,
         InstanceMaker create,
+        NodeIdentity identity,
+        bool hasSeeds,
         out IncarnationSignatures? signatures
     )
     {
@@ -139,7 +150,6 @@ internal sealed class AssembledMember
             Streams = options.Streams && !protocol.IsFoca,
             RandomSeed = options.ChooseRandomSeed(),
         };
-        var identity = FirstIdentity(world.Advertised, world);
         signatures =
             options.Signing == SwimSigning.None
                 ? null
@@ -161,17 +171,12 @@ internal sealed class AssembledMember
             instance,
             world.Clock,
             world.Telemetry,
-            world.Effects
+            world.Effects,
+            Life.AtStart(seeks: hasSeeds && options.AloneAfter > TimeSpan.Zero, options.Config.Syncs)
         );
         member.Metadata.PublicKey = signatures?.PublicKey ?? default;
         member.Metadata.Traits = new(LosesKeys: world.Keys.Count > 0 && !world.CanSaveKeys);
         return member;
-    }
-
-    private void Arrived(Action joined)
-    {
-        ExtensionFeed.LookSoon();
-        FirstSync.After((Action)MessengerFeed.Joined + ExtensionFeed.Joined + joined);
     }
 
     private Feature[] StateFeatures(StateLifetimes lifetimes)

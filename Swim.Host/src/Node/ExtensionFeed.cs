@@ -6,20 +6,18 @@ internal sealed class ExtensionFeed(Action<Action<Messenger>> post) : Feature
 {
     private readonly HashSet<NodeIdentity> _changed = [];
     private volatile Target? _target;
-    private volatile bool _hasJoined;
     private MemberView _told = MemberView.NotStarted;
-
-    /// <summary>Whether the member has joined and has the metadata of the others, or acts alone. Any thread may read it.</summary>
-    public bool HasJoined => _hasJoined;
 
     /// <summary>Any thread may call it.</summary>
     public void Begin(AttachedExtensions extensions, Func<MemberView> read) =>
         _target = new Target(extensions, read);
 
-    public void Joined()
+    public override void LifeChanged(Life before, Life after)
     {
-        _hasJoined = true;
-        LookSoon();
+        if (MemberView.PhaseOf(before) != MemberView.PhaseOf(after))
+        {
+            LookSoon();
+        }
     }
 
     public void LookSoon() => DueAt = _target is null ? MemberClock.Never : 0;

@@ -30,8 +30,8 @@ internal sealed record MemberSetup(
 }
 
 /// <summary>
-/// The messenger and the extensions of one member, and the order in which they start and end. A service makes it before its node. The owner
-/// calls <see cref="Attach(OwnMember, Dialer)"/> and <see cref="Start"/>, and a <see cref="MemberStop"/> ends them.
+/// The messenger and the extensions of one member, and the order in which they start. A service makes it before its node. The owner
+/// attaches its member and calls <see cref="Start"/>, and a <see cref="MemberStop"/> ends them.
 /// </summary>
 internal sealed class MemberContext : IMemberContext, IServiceContext
 {
@@ -108,7 +108,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         }
     }
 
-    private TimeSpan LeaveTimeout => Options?.LeaveTimeout ?? SwimNodeOptions.DefaultLeaveTimeout;
+    private StopTimes StopTimes => new(Options?.LeaveTimeout ?? SwimNodeOptions.DefaultLeaveTimeout);
 
     /// <summary>The context of a cluster that the application has implemented, and that has started.</summary>
     public static MemberContext OfForeign(ISwimCluster cluster)
@@ -121,12 +121,13 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     }
 
     /// <summary>Gives it its member, before that takes its first step. Returns the way to stop that member.</summary>
-    public MemberStop Attach(OwnMember member, Dialer dial)
+    /// <param name="close">Ends the member's loop, and frees all that it holds.</param>
+    public MemberStop Attach(OwnMember member, Dialer dial, Func<CancellationToken, Task> close)
     {
         _attached = member;
         Meter.UseOptions(member.Options.MeterFactory, member.Options.NodeName);
         Messenger.Attach(member, dial);
-        return new MemberStop(this, member, _scheduler);
+        return new MemberStop(this, member, _scheduler, close);
     }
 
     /// <summary>Shows the member to its extensions.</summary>
@@ -151,31 +152,10 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         _member is null
             ? Task.CompletedTask
             : Task.WhenAll(
-                _extensions.All.Select(driver => driver.FinishAsync(ending, LeaveTimeout, cancellationToken))
+                _extensions.All.Select(driver =>
+                    driver.FinishAsync(ending, StopTimes.Extension, cancellationToken)
+                )
             );
-
-    /// <summary>Ends the extensions and then the messenger of a member that is about to stop.</summary>
-    /// <param name="isOrderly">False for a member that is to look like a crash, and so hands nothing over and says no farewell.</param>
-    /// <param name="limit">Is cancelled when the time for leaving is up.</param>
-    public async Task EndAsync(bool isOrderly, CancellationToken limit)
-    {
-        if (View.Phase == MemberPhase.Left)
-        {
-            // The other half of the time is for the farewell.
-            using var half = new CancellationTokenSource(LeaveTimeout / 2, _scheduler.Clock);
-            using var first = CancellationTokenSource.CreateLinkedTokenSource(half.Token, limit);
-            await FinishAsync(Ending.Stop, first.Token).ConfigureAwait(false);
-        }
-
-        Stop();
-
-        if (isOrderly)
-        {
-            await Messenger.StopAsync(LeaveTimeout, limit).ConfigureAwait(false);
-        }
-
-        Messenger.Close();
-    }
 
     /// <summary>Stops the extensions at once, because the member has ended or will never start.</summary>
     public void Stop()
@@ -238,6 +218,20 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
             TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
             TaskScheduler.Default
         );
+
+    public Task Run(string part, Func<Task> work)
+    {
+        var running = StartersContext.RunWithout(Begin);
+        Watch(part, running);
+        return running;
+
+        Task Begin()
+        {
+            // The start of the host may wait for this work, which therefore must not wait for the member.
+            HostStart.MarkCaller();
+            return work();
+        }
+    }
 
     public PeerState StateOf(NodeIdentity process) =>
         new(View.Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));

@@ -8,6 +8,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     private readonly Feed<WatchedEvent> _watched = new(capacity, telemetry.Resynchronized);
     private readonly Feed<ClusterEvent> _published = new(capacity);
     private readonly TaskCompletionSource _active = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Each state that is new here, including removals.</summary>
     public Feed<SharedItem<NodeIdentity>> States { get; } = new(StateWatch.Capacity);
@@ -15,8 +16,19 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     /// <summary>Ends when an active member is known for the first time (R4.2).</summary>
     public Task FirstActive => _active.Task;
 
-    /// <summary>Ends when the member is no longer joining.</summary>
-    public TaskCompletionSource Joined { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Waits until the member's life meets a condition, or the member has ended. Any thread may call it.</summary>
+    /// <param name="post">Has the member's loop do something.</param>
+    public Task WaitAsync(MemberLife life, Action<Action> post, Func<Life, bool> holds)
+    {
+        if (holds(life.Now))
+        {
+            return Task.CompletedTask;
+        }
+
+        var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        post(() => life.When(holds, () => Pool.Complete(reached)));
+        return Task.WhenAny(reached.Task, _ended.Task);
+    }
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
@@ -44,7 +56,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
         _watched.Complete();
         _published.Complete();
         States.Complete();
-        Joined.TrySetResult();
+        _ended.TrySetResult();
         _active.TrySetException(reason);
 
         // Read, so that it is no unobserved exception when no caller waits for it.

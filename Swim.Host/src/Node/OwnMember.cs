@@ -15,21 +15,13 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
 
     private HostedMember Member => parts.Member;
 
-    /// <summary>The phase is read before the snapshot, which must have what a join has brought. The doubts are read last, so none is missed.</summary>
     public MemberView ReadView()
     {
-        var hasJoined = parts.ExtensionFeed.HasJoined;
-        var isJoining = parts.Arrival.IsJoining;
-        var snapshot = Member.Snapshot;
+        var (life, snapshot) = Member.Life.Read();
         var diagnosis = parts.Diagnosis;
         var refusal = Member.Metadata.OfferRefusal;
-        var phase =
-            snapshot.ConnectionState == ConnectionState.Defunct ? MemberPhase.Left
-            : hasJoined ? MemberPhase.Joined
-            : isJoining && snapshot.Members.Count == 0 ? MemberPhase.Joining
-            : MemberPhase.Syncing;
 
-        return new MemberView(phase, snapshot)
+        return new MemberView(MemberView.PhaseOf(life), snapshot)
         {
             Reach =
                 (diagnosis.MayBeCutOff ? Reach.MayBeCutOff : Reach.Normal)
@@ -39,7 +31,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
                 | (snapshot.IsCallingRoll ? Reach.CallingRoll : Reach.Normal),
             Silences = parts.Silent.All,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
-            IsJoinIncomplete = parts.Handovers.Joining.IsIncomplete,
+            IsJoinIncomplete = parts.Handovers.Doubt.IsActiveIn(life),
             Seeds = parts.Joiner?.Known ?? KnownSeeds.None,
             HasChannels = Options.Streams && refusal?.IsWithdrawn != true,
             OfferRefusal = refusal,
@@ -61,7 +53,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     )
     {
         var written = new TaskCompletionSource();
-        post(() => parts.FirstSync.After(() => Run(Write, written)));
+        post(() => Member.Life.WhenWritable(() => Run(Write, written)));
         return written.Task;
 
         void Write()

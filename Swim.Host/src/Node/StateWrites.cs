@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>Brings writes of states to the loop, where they wait for the <see cref="FirstSync"/>.</summary>
+/// <summary>Brings writes of states to the loop, where they wait while the member <see cref="Life.HoldsWrites"/>.</summary>
 internal static class StateWrites
 {
     /// <summary>A write that the loop has taken is not cancelled any more. Its token then ends the wait for the sync.</summary>
@@ -12,11 +12,12 @@ internal static class StateWrites
     )
     {
         var written = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await loop.InvokeAsync(() => parts.FirstSync.After(Write), cancellationToken).ConfigureAwait(false);
+        await loop.InvokeAsync(() => parts.Member.Life.WhenWritable(Write), cancellationToken)
+            .ConfigureAwait(false);
 
         if (!written.Task.IsCompleted)
         {
-            using var hurry = cancellationToken.Register(() => loop.Post(parts.FirstSync.End));
+            using var hurry = cancellationToken.Register(() => loop.Post(parts.Member.Life.ReleaseWrites));
             await Task.WhenAny(written.Task, loop.Completion).ConfigureAwait(false);
 
             // A loop that failed runs nothing more.

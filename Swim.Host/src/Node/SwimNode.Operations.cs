@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <content>The operations of a running node.</content>
 public sealed partial class SwimNode
 {
-    private volatile Task? _rejoined;
+    private volatile bool _hasRejoined;
 
     /// <summary>
     /// Waits until the local member knows another active member for the first time. It keeps waiting while
@@ -25,7 +25,8 @@ public sealed partial class SwimNode
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
-        (_rejoined ?? _readers.Joined.Task).WaitAsync(cancellationToken);
+        WaitForLifeAsync(life => life.HasJoined && !(_hasRejoined && life.IsFetching))
+            .WaitAsync(cancellationToken);
 
     /// <summary>
     /// Yields membership events, such as a member joining or failing. The first item has no event, and
@@ -89,9 +90,7 @@ public sealed partial class SwimNode
 
         try
         {
-            await _loop
-                .InvokeAsync(() => _parts.Handovers.Leaving.Begin(isStopping: false), cancellationToken)
-                .ConfigureAwait(false);
+            await _loop.InvokeAsync(Stop.Leave, cancellationToken).ConfigureAwait(false);
             await Stop.AwaitHandoverAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception)
@@ -151,12 +150,7 @@ public sealed partial class SwimNode
 
     private void Rejoin()
     {
-        // Calls take effect in their order, although a handover may still delay an earlier leave.
-        _parts.Handovers.Leaving.Hurry();
-        Member.Rejoin();
-
-        var fetched = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _parts.Handovers.Joining.WhenFetched(fetched.SetResult);
-        _rejoined = Task.WhenAll(_readers.Joined.Task, Task.WhenAny(fetched.Task, Completion));
+        Stop.Rejoin();
+        _hasRejoined = true;
     }
 }

@@ -226,14 +226,6 @@ public sealed partial class SwimNode
         return AskAsync(query.Encode(), cancellationToken);
     }
 
-    /// <summary>Ends when the member is no longer <see cref="IsFetchingState"/>, and never if it stops before.</summary>
-    internal Task WaitForStateAsync()
-    {
-        var fetched = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _loop.Post(() => _parts.Handovers.Joining.WhenFetched(() => Pool.Complete(fetched)));
-        return fetched.Task;
-    }
-
     private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>
         StateWrites.RunAsync(_loop, _parts, write, cancellationToken);
 

@@ -16,7 +16,6 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     private readonly AssembledMember _parts;
     private readonly NodeReaders _readers;
     private readonly RecordingFiles _recording;
-    private int _disposed;
 
     private SwimNode(SwimNodeOptions options, InstanceMaker create)
     {
@@ -52,7 +51,6 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 _recording.Open,
                 _readers,
                 _readers.Publish,
-                () => Pool.Complete(_readers.Joined),
                 messenger.Post,
                 Context.Checks,
                 Context.StopClock
@@ -62,7 +60,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
             Stop = Context.Attach(
                 new OwnMember(_parts, _loop.Post, Context.SharedQueue),
-                messenger.Use(_loop.Streams, _loop.Sockets)
+                messenger.Use(_loop.Streams, _loop.Sockets),
+                CloseAsync
             );
             _loop.Start(Member, Failed);
         }
@@ -73,7 +72,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             throw;
         }
 
-        Keys = new NodeKeys(_loop, _parts, _readers.Joined.Task);
+        Keys = new NodeKeys(_loop, _parts, WaitForLifeAsync(life => life.HasJoined));
         RunningNodes.Add(this);
 
         // A service first adds its own pages, to which those of the extensions yield.
@@ -162,7 +161,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// Joining ends when the member learns of another member, finds that no process listens at any seed, or
     /// has waited for <see cref="SwimNodeOptions.AloneAfter"/>.
     /// </remarks>
-    public bool IsJoining => _parts.Arrival.IsJoining && Members.Count == 0;
+    public bool IsJoining => Life.Stage == LifeStage.Seeking;
 
     /// <summary>
     /// The other members that are active (Alive or Suspect), in no particular order. The local member is not
@@ -212,8 +211,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         }
     }
 
-    /// <inheritdoc cref="JoinHints.IsUnanswered"/>
-    internal bool IsUnanswered => _parts.Diagnosis.Joining.IsUnanswered;
+    /// <inheritdoc cref="AssembledMember.ReadReadiness"/>
+    internal Readiness Readiness => _parts.ReadReadiness();
 
     /// <inheritdoc cref="Diagnosis.SeedsMisconfiguration"/>
     internal string? SeedsMisconfiguration
@@ -230,8 +229,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
     internal MemberStop Stop { get; }
 
-    /// <inheritdoc cref="JoinHandover.IsFetching"/>
-    internal bool IsFetchingState => _parts.Handovers.Joining.IsFetching;
+    internal Life Life => Member.Life.Now;
 
     internal SwimNodeOptions Options => Member.Options;
 
@@ -243,7 +241,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     private SwimInstance<NodeIdentity> Instance => Member.Instance;
 
     private NodeReaders Readers =>
-        _disposed == 0 ? _readers : throw new ObjectDisposedException(GetType().FullName);
+        Stop.IsDisposed ? throw new ObjectDisposedException(GetType().FullName) : _readers;
 
     /// <inheritdoc/>
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
@@ -254,17 +252,15 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// cluster, hands over its shared state and events, and delivers its pending messages, which takes at most
     /// <see cref="SwimNodeOptions.LeaveTimeout"/>.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(Stop.DisposeAsync());
+
+    /// <inheritdoc cref="NodeReaders.WaitAsync"/>
+    internal Task WaitForLifeAsync(Func<Life, bool> holds) =>
+        _readers.WaitAsync(Member.Life, _loop.Post, holds);
+
+    private async Task CloseAsync(CancellationToken limit)
     {
-        if (Interlocked.Exchange(ref _disposed, 1) != 0)
-        {
-            return;
-        }
-
         var options = Member.Options;
-        using var limit = new CancellationTokenSource(options.LeaveTimeout);
-
-        await Stop.EndAsync(limit.Token).ConfigureAwait(false);
         options.KeyProvider?.KeysChanged -= OnKeysChanged;
         options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged -= OnSeedsChanged);
 
@@ -272,7 +268,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         _loop.StopAfter(_parts.Handovers.Leaving.Hurry);
 
         // A handler of the user, or a disk, may hang.
-        await Completion.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Completion.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _loop.Dispose();
         _readers.End(new ObjectDisposedException(nameof(SwimNode)));
         Member.Telemetry.Dispose();
@@ -281,7 +277,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
         // After this the user may dispose what the node was given.
         await Task.WhenAll(_recording.FlushAsync(), logged, Context.FlushLogAsync(), _loop.Providers)
-            .WaitAsync(limit.Token)
+            .WaitAsync(limit)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -289,7 +285,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     {
         Context.Failures.Add(part, reason);
         _readers.End(reason);
-        Context.Messenger.Scheduler.Post(() => _ = Context.EndAsync(isOrderly: false, new(canceled: true)));
+        Context.Messenger.Scheduler.Post(() => _ = Stop.AbortAsync());
     }
 
     private void Notice(Finding finding) => _loop.Post(() => Member.Notice(finding));

@@ -235,7 +235,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private Task StartThread(string name, string part, Action work)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        ThreadStarter.Shared.Launch(name, CallersCulture.For(Run));
+        ThreadStarter.Shared.Launch(name, StartersContext.WithCulture(Run));
         return ended.Task;
 
         void Run()

@@ -44,7 +44,10 @@ internal sealed partial class ReadinessService(
 
         foreach (var check in _checks)
         {
-            _member.Watch($"readiness {check.Name}", check.RunAsync(driver.Shared.Wake, stopping.Token));
+            _ = _member.Run(
+                $"readiness {check.Name}",
+                () => check.RunAsync(driver.Shared.Wake, stopping.Token)
+            );
         }
 
         // The real clock limits the wait, because the start of a test host with a fake clock would never end.

@@ -41,6 +41,8 @@ internal sealed class TestLog : ILoggerFactory, ILogger
     public const int Hint = 70;
     public const int MembersNotSaved = 26;
     public const int QueryFailed = 61;
+    public const int JoinIncomplete = 64;
+    public const int DataNotHandedOver = 65;
     public const int KeysChanged = 73;
     public const int KeysUnreadable = 74;
     public const int KeyProviderFailed = 75;

@@ -1,7 +1,7 @@
 namespace Swim.FaultSimulation;
 
 /// <summary>Stands for the sockets side of a node: calls one member, carries out its effects, and keeps what it tells.</summary>
-internal sealed class VirtualProcess : Feature, IMemberEffects
+internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 {
     private readonly VirtualCluster _cluster;
     private readonly VirtualMachine _machine;
@@ -51,13 +51,13 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
             about => new RecordingWriter<NodeIdentity>(Recording, NodeIdentityCodec.Instance, about, null),
             this,
             Published.Add,
-            Joined: () => Joined?.Invoke(),
             Context.Messenger.Driver.Post,
             Context.Checks,
             Context.StopClock
         );
         Parts = new AssembledMember(options, world, Create);
-        _stop = Context.Attach(new RefusingMember(this), _messages.Connect);
+        _stop = Context.Attach(new RefusingMember(this), _messages.Connect, CloseAsync);
+        Member.Life.When(life => life.HasJoined, () => Joined?.Invoke());
         Context.Start(cluster: null);
         Application = machine.Application?.StartAt(machine, this);
         Call(_ => { });
@@ -138,7 +138,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     /// <summary>Whether its health check would pass.</summary>
     public bool IsReady =>
-        IsServing && !Parts.Arrival.IsJoining && Parts.Handovers.Joining.Role == HandoverRole.Ready;
+        IsServing
+        && Member.Life.Now.Stage != LifeStage.Seeking
+        && Member.Life.Now.ToRole() == HandoverRole.Ready;
     public bool CanWriteFiles => !_machine.IsDiskFull && !LacksDescriptors;
     public NodeIdentity Identity => Member.Instance.Identity;
     public HostedMember Member => Parts.Member;
@@ -177,7 +179,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     }
 
     /// <summary>Ends as a node that is disposed: the member leaves first, and its extensions have only a part of the time for leaving.</summary>
-    public void DisposeNode() => Call(now => _ = EndAsync());
+    public void DisposeNode() => Call(now => _ = _stop.DisposeAsync());
 
     /// <summary>Leaves as by <c>LeaveAsync</c>, and keeps running.</summary>
     public void Leave()
@@ -245,6 +247,12 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
 
     public void Close(StreamConnection connection) => Transport.Close(connection);
 
+    public Task DrainAsync(CancellationToken limit) => Task.CompletedTask;
+
+    public Task WithdrawAsync() => Task.CompletedTask;
+
+    public Task EndHandlersAsync() => Task.CompletedTask;
+
     public override string ToString() => _name;
 
     public void Begin(Errand errand, Action<object?> ended)
@@ -293,17 +301,15 @@ internal sealed class VirtualProcess : Feature, IMemberEffects
     private async Task StopAsync(double finishSeconds)
     {
         using var shutdown = new CancellationTokenSource(Leaving.MaxTime, Scheduler);
-        await _stop.BeginAsync(drain: () => Task.CompletedTask, shutdown.Token).ConfigureAwait(false);
+        await _stop.BeginAsync(this, shutdown.Token).ConfigureAwait(false);
         await Task.Delay(TimeSpan.FromSeconds(finishSeconds), Scheduler).ConfigureAwait(false);
-        await Context.FinishAsync(Ending.Stop, shutdown.Token).ConfigureAwait(false);
-        await EndAsync().ConfigureAwait(false);
+        await _stop.EndAsync(this).ConfigureAwait(false);
     }
 
-    private async Task EndAsync()
+    private Task CloseAsync(CancellationToken limit)
     {
-        using var limit = new CancellationTokenSource(Member.Options.LeaveTimeout, Scheduler);
-        await _stop.EndAsync(limit.Token).ConfigureAwait(false);
         Kill();
+        return Task.CompletedTask;
     }
 
     private Task EditTags(TagEditor editor)

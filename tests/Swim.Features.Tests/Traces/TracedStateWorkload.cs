@@ -48,7 +48,7 @@ internal sealed class TracedStateWorkload(FaultRun run) : Workload(run)
         if (process.IsAvailable)
         {
             process.Machine.Do(() =>
-                process.Parts.FirstSync.After(() => process.Member.Writes.SetState(key, value))
+                process.Member.Life.WhenWritable(() => process.Member.Writes.SetState(key, value))
             );
         }
     }

@@ -63,7 +63,7 @@ public sealed class WaitingMessageTests : ChannelTest
             messenger.Update(new PeerFacts(subscriber.Identity, Standing.Active, metadata))
         );
         Cluster.Run(0.1);
-        newcomer.Messages.Call(messenger => messenger.Stopping.Stop(TimeSpan.FromSeconds(2), () => { }));
+        newcomer.Messages.Call(messenger => messenger.Stopping.Stop(TimeSpan.FromSeconds(1.5), () => { }));
         Cluster.Run(0.1);
 
         Assert.IsType<ObjectDisposedException>(publish.Failure);

@@ -45,12 +45,12 @@ public sealed class RestartTests
         _cluster.Run(1);
         all[0].Stop();
         _cluster.Run(1);
-        Assert.False(all[0].Start().Parts.Arrival.IsJoining);
+        Assert.Equal(LifeStage.Alone, all[0].Start().Member.Life.Now.Stage);
     }
 
     private static void Write(VirtualMachine at, byte value) =>
         at.Do(() =>
-            at.Parts.FirstSync.After(() =>
+            at.Member.Life.WhenWritable(() =>
                 at.Member.Instance.SetState("version", new[] { value }, at.Member.Runtime)
             )
         );

@@ -125,5 +125,5 @@ public sealed class VacantSeedsTests
     }
 
     private double WaitOf(VirtualMachine machine) =>
-        _cluster.Within(40, () => !machine.Parts.Arrival.IsJoining);
+        _cluster.Within(40, () => machine.Member.Life.Now.Stage != LifeStage.Seeking);
 }

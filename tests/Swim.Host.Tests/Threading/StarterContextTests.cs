@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Host.Tests.Threading;
 
@@ -15,16 +16,37 @@ public sealed class StarterContextTests : NodeTests
         {
             ["user"] = (_, _) => new(Encoding.UTF8.GetBytes($"{_user.Value ?? "none"} {1.5}")),
         };
-        var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
-        culture.NumberFormat.NumberDecimalSeparator = ",";
-        CultureInfo.CurrentCulture = culture;
-        _user.Value = "starter";
+        SetStartersContext();
         var node = Cluster.Start(TestCluster.Options with { QueryHandlers = handlers });
 
         var answer = await node.QueryAsync("user", "", cancellationToken: Deadline.Token)
             .FirstAsync(Deadline.Token);
 
         Assert.Equal("none 1,5", answer.Text);
+    }
+
+    [Fact]
+    public async Task A_registered_handler_of_messages_sees_only_the_culture_of_the_start()
+    {
+        var seen = new TaskCompletionSource<string>();
+        var host = new TestHost();
+        host.AddMember()
+            .AddMessageHandler(
+                "user",
+                (_, _, _) =>
+                {
+                    seen.TrySetResult($"{_user.Value ?? "none"} {1.5}");
+                    return default;
+                }
+            );
+        SetStartersContext();
+        await using var started = await host.StartedAsync();
+
+        await host
+            .Services.GetRequiredService<ISwimMessenger>()
+            .SendAsync(host.Cluster.Identity, "user", "", Deadline.Token);
+
+        Assert.Equal("none 1,5", await seen.Task.Within("the message is handled"));
     }
 
     [Fact]
@@ -39,5 +61,13 @@ public sealed class StarterContextTests : NodeTests
         File.WriteAllText(path, "127.0.0.1");
 
         Assert.Null(await seen.Task.Within("the change is seen"));
+    }
+
+    private void SetStartersContext()
+    {
+        var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        culture.NumberFormat.NumberDecimalSeparator = ",";
+        CultureInfo.CurrentCulture = culture;
+        _user.Value = "starter";
     }
 }

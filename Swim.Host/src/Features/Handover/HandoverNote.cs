@@ -34,9 +34,15 @@ internal enum HandoverRole : byte
 
     /// <summary>It takes nothing any more.</summary>
     Left,
+}
 
-    /// <summary>It runs an earlier release, and has not left. No note has this role, because such a member writes none.</summary>
-    Earlier,
+internal static class HandoverRoles
+{
+    /// <summary>A member that seeks a cluster counts as ready once it writes as in a partition.</summary>
+    public static HandoverRole ToRole(this Life life) =>
+        life.IsDefunct ? HandoverRole.Left
+        : life.IsFetching || (life.HasMetNobody && life.HoldsWrites) ? HandoverRole.Joining
+        : HandoverRole.Ready;
 }
 
 /// <summary>

@@ -17,13 +17,15 @@ internal sealed record HandoverRequest(HandoverKind Kind, ReadOnlyMemory<byte> B
 }
 
 /// <summary>The reply to a <see cref="HandoverRequest"/>.</summary>
-internal sealed record HandoverReply(
+internal record HandoverReply(
     NodeIdentity Sender,
     HandoverRole Role,
     uint Number,
     ReadOnlyMemory<byte> Body = default
 )
 {
-    /// <summary>A member of an earlier release repeats only the lower half of the number.</summary>
-    public bool Answers(uint number) => Number == (Role == HandoverRole.Earlier ? (ushort)number : number);
+    public virtual bool Answers(uint number) => Number == number;
+
+    /// <summary>The latest time from which the sender of this reply to a <see cref="HandoverKind.Status"/> can have been ready.</summary>
+    public virtual HandoverTime ReadySince(HandoverTime now) => now - HandoverStatus.Read(Body).ReadyFor;
 }

@@ -11,7 +11,7 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class HandoverSender(HostedMember member)
 {
-    private const uint LastPlaces = 0xFFFF_0000;
+    public const uint LastPlaces = 0xFFFF_0000;
 
     // As for syncs, a datagram stays within what every network with IPv6 carries.
     private const int MaxDatagramSize = 1200;
@@ -24,12 +24,6 @@ internal sealed class HandoverSender(HostedMember member)
     private SwimInstance<NodeIdentity> Instance => member.Instance;
 
     private int DatagramSize => Math.Min(MaxDatagramSize, Instance.Config.MaxPacketSize);
-
-    /// <summary>Reads the confirmation of a member of an earlier release. A real sync has more than one range.</summary>
-    public static HandoverReply? ReadEarlierReply(in Packet<NodeIdentity> packet) =>
-        packet is { Header.Kind: MessageKind.SyncRecords, Sync: { Ranges: [true], First: >= LastPlaces } }
-            ? new(packet.Header.Source, HandoverRole.Earlier, packet.Sync.First - LastPlaces)
-            : null;
 
     /// <summary>Draws a number that a sender who only claims an address cannot guess.</summary>
     public uint DrawNumber()

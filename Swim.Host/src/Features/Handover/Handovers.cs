@@ -1,49 +1,81 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The two handovers of a member's life, which together keep every acknowledged write while some member runs.
+/// The two handovers of a member's life, which together keep every acknowledged write while some member runs. This class only assembles them.
+/// <para>
+/// <b>Parts.</b>
 /// <list type="bullet">
-/// <item><see cref="JoinHandover"/>: a new member is ready only when it has all items of a member that was ready (R17.7).</item>
-/// <item><see cref="LeaveHandover"/>: a member ends only when one that has not left has confirmed its leave and its items (R17.8).</item>
+/// <item>
+/// <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
+/// them, <see cref="ContentRequests"/> paces the long ones, and <see cref="MetadataDoubt"/> says whether tags may still be missing.
+/// </item>
+/// <item>
+/// <see cref="LeaveHandover"/> lets a member end when one that has not left has confirmed its leave and its items (R17.8). Each
+/// <see cref="LeaveRound"/> finds that successor with a <see cref="SuccessorSearch"/> and a <see cref="LastCall"/>, and gives it the
+/// <see cref="UnconfirmedData"/> and the <see cref="RecentLeaves"/>.
+/// </item>
+/// <item><see cref="NewsRequests"/> keeps a stopping member informed, from the <see cref="RecentChanges"/> of another (R17.9).</item>
+/// <item>
+/// They send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed.
+/// <see cref="HandoverReceiver"/> takes the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
+/// </item>
+/// <item>The folder <c>Legacy</c> serves members of earlier releases, which have no handovers.</item>
 /// </list>
-/// A member takes nothing after its own leave, so what it has confirmed is part of what it hands over itself. Each chain of handovers therefore
-/// leads to members that leave later, and ends at one that stays.
+/// </para>
+/// <para>
+/// <b>State.</b> The member's <see cref="Life"/> says where it stands. A <see cref="StateFetch"/> lasts for one join or rejoin, a
+/// <see cref="Departure"/> for one leave, and a round until one successor has confirmed.
+/// </para>
+/// <para>
+/// <b>Threads and time.</b> All parts run on the loop. Requests are timed by the <see cref="HandoverClock"/>, and all else by the member's clock.
+/// </para>
+/// <para>
+/// <b>Invariants.</b> A member confirms no item after its own leave, so what it has confirmed is part of what it hands over itself. Each chain of
+/// handovers therefore leads to members that leave later, and ends at one that stays. Repeating a request does no harm. No reply to a datagram is
+/// longer than its request (R18.4).
+/// </para>
 /// </summary>
 internal sealed class Handovers
 {
-    /// <param name="seeds">Reads the seeds; null if the member has none.</param>
-    public Handovers(HostedMember member, TimeProvider clock, ILifetimes lifetimes, Func<AskedSeeds>? seeds)
+    /// <param name="seeds">Reads the member's seeds.</param>
+    public Handovers(HostedMember member, TimeProvider time, ILifetimes lifetimes, Func<AskedSeeds> seeds)
     {
-        var receiver = new HandoverReceiver(member, this);
-        RecentLeaves = new(member);
-        Clock = new(clock);
-        Lifetimes = lifetimes;
-        Seeds = seeds ?? (() => AskedSeeds.None);
+        var clock = new HandoverClock(time);
         Sender = new(member);
-        Contents = new(member, Sender);
-        FirstSync = new(member, hasSeeds: seeds is not null);
+        RecentLeaves = new(member);
         Doubt = new(member);
-        Joining = new(member, this);
-        Leaving = new(member, this);
-        Changes = new(member, this);
-        News = new(member, this);
-        Features = [receiver, RecentLeaves, Contents, Joining, FirstSync, Leaving, Changes, News];
+        var contents = new ContentRequests(member, Sender);
+        var changes = new RecentChanges(member, Sender);
+        var news = new NewsRequests(member, Sender);
+        var joining = new JoinHandover(
+            member,
+            clock,
+            Doubt,
+            contents,
+            () => new StateFetch(member, Sender, clock, contents, lifetimes, seeds)
+        );
+        Leaving = new(
+            member,
+            Sender,
+            RecentLeaves,
+            changes,
+            () => new Departure(member, Sender, clock, new UnconfirmedData(member, lifetimes), seeds)
+        );
+        var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, joining);
+        var receiver = new HandoverReceiver(member, Sender, answers, contents, Doubt)
+        {
+            Replied = (Action<HandoverReply>)joining.Take + Leaving.Take + news.Take,
+            Refused = Leaving.NoteRefusal,
+        };
+        Features = [receiver, RecentLeaves, contents, joining, Leaving, changes, news];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;
     }
 
-    public HandoverClock Clock { get; }
-    public ILifetimes Lifetimes { get; }
-    public Func<AskedSeeds> Seeds { get; }
     public HandoverSender Sender { get; }
-    public ContentRequests Contents { get; }
-    public FirstSync FirstSync { get; }
     public MetadataDoubt Doubt { get; }
-    public JoinHandover Joining { get; }
     public LeaveHandover Leaving { get; }
     public RecentLeaves RecentLeaves { get; }
-    public RecentChanges Changes { get; }
-    public NewsRequests News { get; }
     public Feature[] Features { get; }
 }

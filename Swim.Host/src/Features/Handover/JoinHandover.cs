@@ -1,72 +1,56 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.7: decides when a member that has found its cluster is ready, and bounds the waits for that. A <see cref="StateFetch"/> does the work.
-/// Writes and readers wait for three probe periods. The health check waits for as long as items keep arriving, up to <c>AloneAfter</c>, because an
-/// orchestrator stops the old instances when it passes.
+/// R17.7: takes a member from <see cref="LifeStage.Fetching"/> to <see cref="LifeStage.Ready"/>, and ends the wait of its writes (R16.4). A
+/// <see cref="StateFetch"/> does the work. Writes and readers wait for three probe periods. The health check waits for as long as items keep
+/// arriving, up to <c>AloneAfter</c>, because an orchestrator stops the old instances when it passes.
 /// </summary>
-internal sealed class JoinHandover(HostedMember member, Handovers parts) : Feature
+internal sealed class JoinHandover(
+    HostedMember member,
+    HandoverClock clock,
+    MetadataDoubt doubt,
+    ContentRequests contents,
+    Func<StateFetch> createFetch
+) : Feature
 {
+    /// <summary>The probe periods for a seed to answer, and as many for the states. After that a write is one in a partition.</summary>
+    public const int PatiencePeriods = 3;
+
+    // Long probe periods make no seed answer later.
+    private static readonly TimeSpan MaxWaitForSeed = TimeSpan.FromSeconds(3);
+
     // No event tells that the core has given a sync up.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
-    private volatile StateFetch? _fetch;
-    private volatile bool _hasMet;
-    private Action? _fetched;
+    private StateFetch? _fetch;
     private long _beganAt;
-    private long _readyAt;
     private long _arrivedAt;
+    private HandoverTime _readyAt;
     private bool _hasNewState;
     private bool _hasWarned;
 
-    /// <summary>Whether the member has ever known another.</summary>
-    public bool HasMet => _hasMet;
-
-    /// <summary>
-    /// Whether the member knows a cluster, and may still lack its items. Any thread may read it, and so may see the first other member just
-    /// before this class does.
-    /// </summary>
-    public bool IsFetching =>
-        HasMet ? _fetch is not null : member.Snapshot.ConnectionState == ConnectionState.Active;
-
-    /// <summary>Whether the member knows a cluster, and may still lack the metadata of its members. Any thread may read it.</summary>
-    public bool IsIncomplete => HasMet ? parts.Doubt.IsActive : IsFetching;
-
-    public HandoverRole Role =>
-        member.IsDefunct ? HandoverRole.Left
-        : IsFetching || (!HasMet && parts.FirstSync.IsHolding) ? HandoverRole.Joining
-        : HandoverRole.Ready;
-
     public override bool IsPolled => _fetch is not null;
 
-    public TimeSpan ReadyFor => parts.Clock.GetElapsedTime(_readyAt);
+    public TimeSpan ReadyFor => clock.GetElapsedTime(_readyAt);
 
     private TimeSpan Period => member.Options.Config.ProbePeriod;
 
-    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    public override void Start()
     {
-        if (occurred.Kind != SwimEventKind.Active || HasMet)
-        {
-            return;
-        }
-
-        // A member that has acted alone, and now lets another in, has all that there is.
-        if (parts.FirstSync.IsHolding || snapshot.IsInFirstSync)
-        {
-            Begin();
-        }
-
-        _hasMet = true;
-        parts.FirstSync.Hold();
-        DueAt = 0;
+        TimeSpan[] limits = [PatiencePeriods * Period, MaxWaitForSeed, member.Options.AloneAfter];
+        DueAt = member.Life.Now.HoldsWrites ? member.Clock.After(limits.Min()) : MemberClock.Never;
     }
 
-    /// <summary>A member that rejoins has missed writes and leaves meanwhile.</summary>
-    public override void Noticed(Finding finding)
+    /// <summary>Writes cannot run in the middle of a step, so a member that has nothing to fetch releases them in its next tick.</summary>
+    public override void LifeChanged(Life before, Life after)
     {
-        if (finding is Finding.Rejoined && member.Options.Config.Syncs && member.Snapshot.Members.Count > 0)
+        if (after.IsFetching && !before.IsFetching)
         {
             Begin();
+        }
+        else if ((after.IsDefunct && !before.IsDefunct) || (after.HoldsWrites && after.Stage != before.Stage))
+        {
+            DueAt = 0;
         }
     }
 
@@ -86,32 +70,19 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
         _hasNewState = false;
     }
 
-    /// <summary>Calls back once the member is not fetching.</summary>
-    public void WhenFetched(Action fetched)
-    {
-        if (_fetch is null)
-        {
-            fetched();
-        }
-        else
-        {
-            _fetched += fetched;
-        }
-    }
-
     public void Take(HandoverReply reply) => _fetch?.Take(reply);
 
     public override void Tick()
     {
         if (_fetch is not { } fetch)
         {
-            End();
+            member.Life.ReleaseWrites();
             return;
         }
 
-        if (member.IsDefunct || fetch.TryComplete() || IsLastMember())
+        if (!member.Life.Now.IsFetching || fetch.TryComplete() || IsLastMember())
         {
-            parts.Doubt.End();
+            doubt.End();
             End();
             return;
         }
@@ -119,7 +90,7 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
         var waited = member.Clock.GetElapsedTime(_beganAt);
         DueAt = member.Clock.After(Pace);
 
-        if (waited < FirstSync.PatiencePeriods * Period)
+        if (waited < PatiencePeriods * Period)
         {
             return;
         }
@@ -127,10 +98,10 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
         if (!_hasWarned && fetch.DescribeMissing() is { } missing)
         {
             _hasWarned = true;
-            Log.JoinIncomplete(member.Logger, FirstSync.PatiencePeriods * Period, missing);
+            Log.JoinIncomplete(member.Logger, PatiencePeriods * Period, missing);
         }
 
-        parts.FirstSync.End();
+        member.Life.ReleaseWrites();
 
         if (member.Clock.GetElapsedTime(_arrivedAt) >= Period || waited >= member.Options.AloneAfter)
         {
@@ -145,22 +116,26 @@ internal sealed class JoinHandover(HostedMember member, Handovers parts) : Featu
 
     private void Begin()
     {
-        _fetch = new StateFetch(member, parts);
-        parts.Contents.Abandoned = _fetch.NoteAbandoned;
+        _fetch = createFetch();
+        contents.Abandoned = _fetch.NoteAbandoned;
         _beganAt = member.Clock.Now;
         _arrivedAt = member.Clock.Now;
         _hasWarned = false;
-        parts.Doubt.Begin();
+        doubt.Begin();
         DueAt = 0;
     }
 
     private void End()
     {
-        _readyAt = _fetch is null ? _readyAt : parts.Clock.Now;
+        _readyAt = clock.Now;
         _fetch = null;
-        parts.Contents.Abandoned = null;
-        parts.FirstSync.End();
-        _fetched?.Invoke();
-        _fetched = null;
+        contents.Abandoned = null;
+
+        if (member.Life.Now.IsFetching)
+        {
+            member.Life.Become(LifeStage.Ready);
+        }
+
+        member.Life.ReleaseWrites();
     }
 }

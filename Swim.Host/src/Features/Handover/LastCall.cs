@@ -9,7 +9,9 @@ namespace Swim.Host;
 /// <param name="search">Knows the members that this round has already found gone.</param>
 internal sealed class LastCall(
     HostedMember member,
-    Handovers parts,
+    HandoverSender sender,
+    HandoverClock clock,
+    Func<AskedSeeds> seeds,
     IEnumerable<NodeIdentity> departed,
     SuccessorSearch search
 )
@@ -22,13 +24,13 @@ internal sealed class LastCall(
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
 
     private HashSet<NodeIdentity>? _silent;
-    private long? _lookupEndsAt;
-    private long _endsAt;
-    private long _askAt;
+    private HandoverTime? _lookupEndsAt;
+    private HandoverTime _endsAt;
+    private HandoverTime _askAt;
     private int _rounds;
 
     /// <summary>Whether no address has a process that stays, or the wait for the silent addresses has expired.</summary>
-    public bool IsOver => _silent is not null && (_silent.Count == 0 || parts.Clock.Now >= _endsAt);
+    public bool IsOver => _silent is not null && (_silent.Count == 0 || clock.Now >= _endsAt);
 
     public void Take(HandoverReply reply)
     {
@@ -43,21 +45,21 @@ internal sealed class LastCall(
     {
         if (_lookupEndsAt is null)
         {
-            _lookupEndsAt = parts.Clock.After(member.Options.Config.ProbeRtt / 5);
+            _lookupEndsAt = clock.After(member.Options.Config.ProbeRtt / 5);
             member.Notice(new Finding.SeedsWanted());
         }
 
-        if (_silent is null && (parts.Seeds().AreComplete || parts.Clock.Now >= _lookupEndsAt))
+        if (_silent is null && (seeds().AreComplete || clock.Now >= _lookupEndsAt))
         {
             var former = departed.Select(one => NodeIdentity.Unknown(one.EndPoint));
-            _silent = [.. parts.Seeds().Addresses.Union(former).Where(MayHaveProcess).Take(MaxAsked)];
-            _endsAt = parts.Clock.After(patience);
+            _silent = [.. seeds().Addresses.Union(former).Where(MayHaveProcess).Take(MaxAsked)];
+            _endsAt = clock.After(patience);
         }
 
-        if (_silent is not null && !IsOver && parts.Clock.Now >= _askAt)
+        if (_silent is not null && !IsOver && clock.Now >= _askAt)
         {
             _rounds++;
-            _askAt = parts.Clock.After(_rounds * _rounds * FirstPause);
+            _askAt = clock.After(_rounds * _rounds * FirstPause);
             _silent.ToList().ForEach(Ask);
         }
     }
@@ -78,13 +80,13 @@ internal sealed class LastCall(
 
         for (var count = 0; count < Announces; count++)
         {
-            parts.Sender.TellSeed(address);
+            sender.TellSeed(address);
         }
 
         // The process that has left may still hold the port.
         if (member.Snapshot.TryGetMember(address, out var known) && !known.IsActive)
         {
-            parts.Sender.Send(known.Identity, 0, HandoverRequest.Status);
+            sender.Send(known.Identity, 0, HandoverRequest.Status);
         }
     }
 }

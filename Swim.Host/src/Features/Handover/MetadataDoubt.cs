@@ -10,21 +10,26 @@ namespace Swim.Host;
 internal sealed class MetadataDoubt(HostedMember member)
 {
     private volatile bool _isActive;
+    private volatile bool _hasBegun;
 
-    /// <summary>Any thread may read it.</summary>
-    public bool IsActive => _isActive;
+    /// <summary>Any thread may call it, and so may see a member fetching just before the loop has begun the doubt.</summary>
+    public bool IsActiveIn(Life life) => _hasBegun ? _isActive : life.IsFetching;
 
-    public void Begin() => _isActive = true;
+    public void Begin()
+    {
+        _isActive = true;
+        _hasBegun = true;
+    }
 
     public void End() => _isActive = false;
 
     /// <summary>Returns what to do once the core has taken the packet, or null if the packet cannot end the doubt.</summary>
     public Action? HandlerOf(in Packet<NodeIdentity> packet) =>
-        IsActive && IsLastOfSync(packet) ? HandlerOfSyncWith(packet.Header.Source) : null;
+        _isActive && IsLastOfSync(packet) ? HandlerOfSyncWith(packet.Header.Source) : null;
 
     public void HearDigest(NodeIdentity sender, ulong digest)
     {
-        if (IsActive && digest == member.Snapshot.Digest)
+        if (_isActive && digest == member.Snapshot.Digest)
         {
             EndIfInformed(sender);
         }
@@ -47,7 +52,7 @@ internal sealed class MetadataDoubt(HostedMember member)
     /// </summary>
     private bool IsInformed(NodeIdentity other)
     {
-        var joinTime = FirstSync.PatiencePeriods * member.Options.Config.ProbePeriod;
+        var joinTime = JoinHandover.PatiencePeriods * member.Options.Config.ProbePeriod;
         return other.Generation + joinTime.TotalMicroseconds < member.Identity.Generation
             || !member.Snapshot.HasMetadataOf(other);
     }

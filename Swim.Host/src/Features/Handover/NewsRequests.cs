@@ -4,7 +4,7 @@ namespace Swim.Host;
 /// R17.9: keeps a member that has left informed while its application stops. Such a member gets no gossip, but its last requests still send
 /// messages and removals, and in a deployment their receivers have only just started.
 /// </summary>
-internal sealed class NewsRequests(HostedMember member, Handovers parts) : Feature
+internal sealed class NewsRequests(HostedMember member, HandoverSender sender) : Feature
 {
     private const int RequestsInPeriod = 5;
 
@@ -21,7 +21,7 @@ internal sealed class NewsRequests(HostedMember member, Handovers parts) : Featu
 
     public void Take(HandoverReply reply)
     {
-        if (reply.Role is HandoverRole.Ready or HandoverRole.Joining)
+        if (reply is not EarlierReply && reply.Role != HandoverRole.Left)
         {
             _source = reply.Sender;
         }
@@ -29,7 +29,7 @@ internal sealed class NewsRequests(HostedMember member, Handovers parts) : Featu
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        if (!member.Writes.AcceptsLate || !snapshot.HasLeft || !member.Options.Streams)
+        if (!member.Life.Now.IsFinishing || !member.Options.Streams)
         {
             return;
         }
@@ -52,7 +52,7 @@ internal sealed class NewsRequests(HostedMember member, Handovers parts) : Featu
 
     public override void Tick()
     {
-        if (!member.Writes.AreLate)
+        if (!member.Life.Now.IsFinishing)
         {
             _newcomers.Clear();
             return;
@@ -62,7 +62,7 @@ internal sealed class NewsRequests(HostedMember member, Handovers parts) : Featu
         foreach (var newcomer in _newcomers)
         {
             var own = member.Snapshot.Data.MetadataOf(member.Identity);
-            parts.Sender.Send(newcomer, 0, Request with { Items = own is { } item ? [item] : [] });
+            sender.Send(newcomer, 0, Request with { Items = own is { } item ? [item] : [] });
         }
 
         _newcomers.Clear();
@@ -81,12 +81,12 @@ internal sealed class NewsRequests(HostedMember member, Handovers parts) : Featu
     {
         if (_source is { } source && member.IsActive(source))
         {
-            parts.Sender.Send(source, 0, Request);
+            sender.Send(source, 0, Request);
         }
         else if (member.Snapshot.Members is { Count: > 0 } members)
         {
-            var drawn = members[(int)(parts.Sender.DrawNumber() % members.Count)];
-            parts.Sender.Send(drawn.Identity, 0, Request);
+            var drawn = members[(int)(sender.DrawNumber() % members.Count)];
+            sender.Send(drawn.Identity, 0, Request);
         }
 
         _source = null;

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>R17.9: the members whose records or metadata have just changed, which members that have left ask for.</summary>
-internal sealed class RecentChanges(HostedMember member, Handovers parts) : Feature
+internal sealed class RecentChanges(HostedMember member, HandoverSender sender) : Feature
 {
     private const int MaxCount = 256;
 
@@ -41,7 +41,7 @@ internal sealed class RecentChanges(HostedMember member, Handovers parts) : Feat
         _askers.RemoveRange(0, Math.Max(0, _askers.Count - SuccessorSearch.FirstWindow));
 
         var snapshot = member.Snapshot;
-        var room = parts.Sender.RoomIn(PacketChannel.Stream, asker);
+        var room = sender.RoomIn(PacketChannel.Stream, asker);
         var changed = _changes.Reverse().Where(one => one.Until > member.Clock.Now).Select(one => one.Member);
         List<MemberRecord<NodeIdentity>> records = [];
         List<SharedItem<NodeIdentity>> items = [];

@@ -33,11 +33,21 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
             .OrderByDescending(one => one.At)
             .Select(one => one.Record);
 
+    /// <summary>As many of the members that have left last as a search asks first.</summary>
+    public IEnumerable<NodeIdentity> Latest =>
+        All.Take(SuccessorSearch.FirstWindow).Select(one => one.Identity);
+
     private TimeSpan Period => member.Options.Config.ProbePeriod;
 
     /// <summary>Where a Down is final, a leave looks like any other Down.</summary>
     public static bool IsLeave(MemberRecord<NodeIdentity> record, SwimConfig config) =>
         config.DownIsFinal ? !record.IsActive : record.HasLeft;
+
+    /// <summary>Whether the table says that this process has left.</summary>
+    public static bool HasLeft(HostedMember member, NodeIdentity other) =>
+        member.Snapshot.TryGetMember(other, out var known)
+        && known.Identity == other
+        && IsLeave(known, member.Options.Config);
 
     /// <summary>The whole probe periods for which a leave is still kept; 0 for any other record.</summary>
     public byte PeriodsLeft(MemberRecord<NodeIdentity> record) =>

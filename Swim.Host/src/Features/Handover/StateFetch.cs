@@ -8,22 +8,29 @@ namespace Swim.Host;
 /// of its values have arrived. If all members are new, the oldest becomes ready first.
 /// </para>
 /// </summary>
-internal sealed class StateFetch(HostedMember member, Handovers parts)
+internal sealed class StateFetch(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverClock clock,
+    ContentRequests contents,
+    ILifetimes lifetimes,
+    Func<AskedSeeds> seeds
+)
 {
     private const int AskedInTurn = 4;
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
 
     // For each member that has said that it is ready, the latest time from which it can have been.
-    private readonly Dictionary<NodeIdentity, long> _readySince = [];
+    private readonly Dictionary<NodeIdentity, HandoverTime> _readySince = [];
     private readonly HashSet<NodeIdentity> _joining = [];
-    private readonly uint _number = parts.Sender.DrawNumber();
-    private readonly long _beganAt = parts.Clock.Now;
+    private readonly uint _number = sender.DrawNumber();
+    private readonly HandoverTime _beganAt = clock.Now;
 
     private Sync? _latest;
     private Transfer? _ages;
-    private long _askAt;
-    private long _retryAt;
+    private HandoverTime _askAt;
+    private HandoverTime _retryAt;
     private int _questions;
 
     private enum SyncState
@@ -46,11 +53,7 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
         }
         else if (reply.Role != HandoverRole.Left)
         {
-            var since =
-                reply.Role == HandoverRole.Earlier
-                    ? 0
-                    : parts.Clock.Now - HandoverStatus.Read(reply.Body).ReadyFor.Ticks;
-            _readySince.TryAdd(reply.Sender, since);
+            _readySince.TryAdd(reply.Sender, reply.ReadySince(clock.Now));
         }
     }
 
@@ -68,7 +71,7 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
         // The core begins further syncs by itself while contents are missing. They add nothing to one that suffices.
         if (isSyncing && _latest?.State != SyncState.Running && !Suffices(_latest))
         {
-            _latest = new Sync(peer, parts.Clock.Now);
+            _latest = new Sync(peer, clock.Now);
             _ages = null;
         }
     }
@@ -93,15 +96,15 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
             return false;
         }
 
-        if (parts.Contents.CountOf(_latest!.Peer) > 0)
+        if (contents.CountOf(_latest!.Peer) > 0)
         {
             return false;
         }
 
         if (_ages is null)
         {
-            _ages = new Transfer(member, parts, _latest.Peer);
-            _ages.AddAges(member.Snapshot.Data.Items);
+            _ages = new Transfer(member, sender, clock, _latest.Peer);
+            _ages.AddAges(lifetimes, member.Snapshot.Data.Items);
         }
 
         _ages.Advance();
@@ -113,7 +116,7 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
         _latest switch
         {
             not { State: SyncState.Complete } => "No sync with another member has completed",
-            _ when _latest.LacksContents || parts.Contents.CountOf(_latest.Peer) > 0 =>
+            _ when _latest.LacksContents || contents.CountOf(_latest.Peer) > 0 =>
                 $"Values or tags of more than 1 KiB have not arrived from {_latest.Peer}",
             _ when !Suffices(_latest) => $"It has only the state of {_latest.Peer}, which may be joining too",
             _ => null,
@@ -144,10 +147,10 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
         && _joining.Contains(oldest)
         && member.Identity.IsOlderThan(oldest)
         && (
-            parts.Clock.GetElapsedTime(_beganAt) >= member.Options.Config.ProbeRtt / 2
+            clock.GetElapsedTime(_beganAt) >= member.Options.Config.ProbeRtt / 2
             || (
-                parts.Seeds() is { AreComplete: true } seeds
-                && seeds.Addresses.All(member.IsActive)
+                seeds() is { AreComplete: true } asked
+                && asked.Addresses.All(member.IsActive)
                 && member.Snapshot.Members.All(one => _joining.Contains(one.Identity))
             )
         );
@@ -155,7 +158,7 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
     private void AskWhoIsReady()
     {
         if (
-            parts.Clock.Now < _askAt
+            !clock.HasReached(_askAt)
             || _readySince.Keys.Any(IsActive)
             || member.Snapshot.Members is not [_, ..] others
         )
@@ -172,11 +175,11 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
 
         foreach (var other in asked.OfType<NodeIdentity>().Distinct().Where(IsActive))
         {
-            parts.Sender.Send(other, _number, HandoverRequest.Status);
+            sender.Send(other, _number, HandoverRequest.Status);
         }
 
         _questions++;
-        _askAt = parts.Clock.After(_questions * FirstPause);
+        _askAt = clock.After(_questions * FirstPause);
     }
 
     private void SyncAgain()
@@ -184,16 +187,16 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
         var isBusy =
             _latest is { } latest
             && IsActive(latest.Peer)
-            && (latest.State == SyncState.Running || parts.Contents.CountOf(latest.Peer) > 0);
+            && (latest.State == SyncState.Running || contents.CountOf(latest.Peer) > 0);
         var hasFailed = _latest is { State: SyncState.Failed } or { LacksContents: true };
 
-        if (isBusy || (hasFailed && parts.Clock.Now < _retryAt) || ChoosePeer() is not { } peer)
+        if (isBusy || (hasFailed && !clock.HasReached(_retryAt)) || ChoosePeer() is not { } peer)
         {
             return;
         }
 
-        _retryAt = parts.Clock.After(member.Options.Config.ProbeRtt);
-        _latest = new Sync(peer, parts.Clock.Now);
+        _retryAt = clock.After(member.Options.Config.ProbeRtt);
+        _latest = new Sync(peer, clock.Now);
         _ages = null;
         member.Instance.SyncWith(peer, member.Runtime);
     }
@@ -210,7 +213,7 @@ internal sealed class StateFetch(HostedMember member, Handovers parts)
             .FirstOrDefault();
     }
 
-    private sealed record Sync(NodeIdentity Peer, long BeganAt)
+    private sealed record Sync(NodeIdentity Peer, HandoverTime BeganAt)
     {
         public SyncState State { get; set; }
 

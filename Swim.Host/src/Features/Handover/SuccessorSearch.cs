@@ -9,7 +9,8 @@ namespace Swim.Host;
 /// <param name="ended">The members whose ports were found closed, by this search or an earlier one.</param>
 internal sealed class SuccessorSearch(
     HostedMember member,
-    Handovers parts,
+    HandoverSender sender,
+    HandoverClock clock,
     Func<NodeIdentity, HandoverRequest> question,
     Func<AskedSeeds> seeds,
     HashSet<NodeIdentity> ended
@@ -26,8 +27,8 @@ internal sealed class SuccessorSearch(
     private static readonly TimeSpan SilentRound = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<NodeIdentity, Candidate> _asked = [];
-    private readonly long _beganAt = parts.Clock.Now;
-    private long? _foundAt;
+    private readonly HandoverTime _beganAt = clock.Now;
+    private HandoverTime? _foundAt;
 
     /// <summary>The replies of the members that stay, as far as is known.</summary>
     public IEnumerable<HandoverReply> Found =>
@@ -36,7 +37,7 @@ internal sealed class SuccessorSearch(
             .Select(one => one.Reply!);
 
     /// <summary>Whether waiting is unlikely to bring a better reply than those that were found.</summary>
-    public bool HasSettled => Found.Any() && (!Silent.Any() || parts.Clock.Now >= _foundAt + Grace.Ticks);
+    public bool HasSettled => Found.Any() && (!Silent.Any() || clock.Now >= _foundAt + Grace);
 
     /// <summary>Whether every member has answered, left or ended.</summary>
     public bool IsExhausted => !Silent.Any() && !Unasked.Any();
@@ -55,22 +56,22 @@ internal sealed class SuccessorSearch(
         _asked.TryGetValue(other, out var candidate)
         && (candidate.Reply?.Role == HandoverRole.Left || !MayStay(other));
 
-    public bool HasLasted(TimeSpan time) => _asked.Count > 0 && parts.Clock.GetElapsedTime(_beganAt) >= time;
+    public bool HasLasted(TimeSpan time) => _asked.Count > 0 && clock.GetElapsedTime(_beganAt) >= time;
 
     /// <summary>Asks further members, repeats its question to silent ones, and checks whether those have ended.</summary>
     public void Advance()
     {
         var silent = Silent.Count();
-        var rounds = (int)(parts.Clock.GetElapsedTime(_beganAt) / SilentRound);
+        var rounds = (int)(clock.GetElapsedTime(_beganAt) / SilentRound);
         var window = Math.Min(MaxWindow, (FirstWindow * (1 + rounds)) + _asked.Count - silent);
         var isSettling = Found.Any() && !HasSettled;
 
         foreach (var other in Unasked.Take(isSettling ? 0 : window - silent).ToList())
         {
-            _asked[other] = new Candidate(other, parts.Sender.DrawNumber());
+            _asked[other] = new Candidate(other, sender.DrawNumber());
         }
 
-        foreach (var candidate in Silent.Where(one => one.DueAt <= parts.Clock.Now))
+        foreach (var candidate in Silent.Where(one => one.DueAt <= clock.Now))
         {
             Ask(candidate);
         }
@@ -90,28 +91,14 @@ internal sealed class SuccessorSearch(
         if (_asked[reply.Sender].Reply?.Role != HandoverRole.Left)
         {
             _asked[reply.Sender].Reply = reply;
-            _foundAt ??= reply.Role == HandoverRole.Left ? null : parts.Clock.Now;
+            _foundAt ??= reply.Role == HandoverRole.Left ? null : clock.Now;
         }
     }
 
-    /// <summary>
-    /// A member of an earlier release that knows of the leave answers each request with a TurnUndead, unless it has left itself. Any member does
-    /// so for an ordinary packet that was still on its way, so only the refusal of a repeated question counts.
-    /// </summary>
-    public void NoteRefusal(NodeIdentity other)
-    {
-        if (
-            _asked.TryGetValue(other, out var candidate)
-            && ++candidate.Refusals > 1
-            && candidate is { Sends: > 1, Reply: null }
-        )
-        {
-            Note(new(other, HandoverRole.Earlier, 0));
-        }
-    }
+    public Candidate? CandidateOf(NodeIdentity other) => _asked.GetValueOrDefault(other);
 
     /// <summary>Treats a member as silent again, because it has stopped confirming.</summary>
-    public void Doubt(NodeIdentity other) => _asked[other] = new Candidate(other, parts.Sender.DrawNumber());
+    public void Doubt(NodeIdentity other) => _asked[other] = new Candidate(other, sender.DrawNumber());
 
     private static bool IsSeed(NodeIdentity other) => other == NodeIdentity.Unknown(other.EndPoint);
 
@@ -139,25 +126,24 @@ internal sealed class SuccessorSearch(
 
         if (IsSeed(other))
         {
-            parts.Sender.TellSeed(other);
+            sender.TellSeed(other);
         }
         else
         {
-            parts.Sender.Send(other, candidate.Number, question(other));
+            sender.Send(other, candidate.Number, question(other));
         }
 
         candidate.Sends++;
-        candidate.DueAt = parts.Clock.After(candidate.Sends * candidate.Sends * Grace);
+        candidate.DueAt = clock.After(candidate.Sends * candidate.Sends * Grace);
     }
 
-    private sealed record Candidate(NodeIdentity Identity, uint Number)
+    /// <summary>A member that was asked, with the number of its question.</summary>
+    public sealed record Candidate(NodeIdentity Identity, uint Number)
     {
         public HandoverReply? Reply { get; set; }
 
         public int Sends { get; set; }
 
-        public int Refusals { get; set; }
-
-        public long DueAt { get; set; }
+        public HandoverTime DueAt { get; set; }
     }
 }

@@ -4,7 +4,12 @@ namespace Swim.Host;
 /// Sends one member a series of requests, and repeats each until it is confirmed. The series has stages, and a stage begins when the one before
 /// it is confirmed. So the age of a value, for example, cannot overtake the value.
 /// </summary>
-internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentity peer)
+internal sealed class Transfer(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverClock clock,
+    NodeIdentity peer
+)
 {
     // So many of the largest requests take half of the queue of a stream.
     private const int Window = 4;
@@ -26,24 +31,25 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
     public List<SharedItem<NodeIdentity>> Omitted { get; } = [];
 
     /// <summary>When it began, or got its latest confirmation.</summary>
-    public long AdvancedAt { get; private set; } = parts.Clock.Now;
+    public HandoverTime AdvancedAt { get; private set; } = clock.Now;
 
-    private int DatagramRoom => parts.Sender.RoomIn(PacketChannel.Datagram, peer);
+    public int DatagramRoom => sender.RoomIn(PacketChannel.Datagram, peer);
 
     public void Add(params IEnumerable<HandoverRequest> stage) => _stages.Enqueue(stage.GetEnumerator());
 
     /// <summary>Omits the active members that an earlier request has named. Its leaves are repeated, because it could not say how old they are.</summary>
-    public void AddRecords(IEnumerable<MemberRecord<NodeIdentity>> records, HandoverRequest asked) =>
+    public void AddRecords(
+        IEnumerable<MemberRecord<NodeIdentity>> records,
+        HandoverRequest asked,
+        Converter<MemberRecord<NodeIdentity>, byte> periodsLeft
+    ) =>
         Add(
             Pack(
                     records.Except(asked.Records.Where(one => one.IsActive)),
                     record => member.Instance.SizeOf(record) + sizeof(byte),
                     _ => DatagramRoom
                 )
-                .Select(some => new HandoverRequest(
-                    HandoverKind.Take,
-                    Array.ConvertAll(some, parts.RecentLeaves.PeriodsLeft)
-                )
+                .Select(some => new HandoverRequest(HandoverKind.Take, Array.ConvertAll(some, periodsLeft))
                 {
                     Records = some,
                 })
@@ -59,7 +65,7 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
     public void AddItems(IEnumerable<SharedItem<NodeIdentity>> items)
     {
         var room = DatagramRoom;
-        var streamRoom = parts.Sender.RoomIn(PacketChannel.Stream, peer);
+        var streamRoom = sender.RoomIn(PacketChannel.Stream, peer);
         var bySendable = items.ToLookup(item =>
             member.Options.Streams || member.Instance.SizeOf(item) <= room
         );
@@ -73,12 +79,12 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
         );
     }
 
-    public void AddAges(IEnumerable<SharedItem<NodeIdentity>> items)
+    public void AddAges(ILifetimes lifetimes, IEnumerable<SharedItem<NodeIdentity>> items)
     {
-        var expiring = items.Where(item => parts.Lifetimes.RemainingOf(item.Key, item.Version) is not null);
+        var expiring = items.Where(item => lifetimes.RemainingOf(item.Key, item.Version) is not null);
         Add(
             Pack(expiring, AgeComparison.SizeOf, index => RoomOf(index, SharedItem.MaxLength / 2))
-                .Select(some => AgeComparison.Request(parts.Lifetimes, some))
+                .Select(some => AgeComparison.Request(lifetimes, some))
         );
     }
 
@@ -91,7 +97,7 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
         }
 
         _pending.Remove(answered);
-        AdvancedAt = parts.Clock.Now;
+        AdvancedAt = clock.Now;
         answered.Request.Replied?.Invoke(reply.Body);
         return true;
     }
@@ -103,7 +109,7 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
         {
             if (stage.MoveNext())
             {
-                _pending.Add(new(parts.Sender.DrawNumber(), stage.Current));
+                _pending.Add(new(sender.DrawNumber(), stage.Current));
             }
             else if (_pending.Count == 0)
             {
@@ -115,11 +121,11 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
             }
         }
 
-        foreach (var pending in _pending.Where(one => one.DueAt <= parts.Clock.Now))
+        foreach (var pending in _pending.Where(one => one.DueAt <= clock.Now))
         {
-            var channel = parts.Sender.Send(peer, pending.Number, pending.Request);
+            var channel = sender.Send(peer, pending.Number, pending.Request);
             pending.Sends++;
-            pending.DueAt = parts.Clock.After(
+            pending.DueAt = clock.After(
                 pending.Sends * (channel == PacketChannel.Stream ? StreamTimeout : DatagramTimeout)
             );
         }
@@ -162,6 +168,6 @@ internal sealed class Transfer(HostedMember member, Handovers parts, NodeIdentit
     {
         public int Sends { get; set; }
 
-        public long DueAt { get; set; }
+        public HandoverTime DueAt { get; set; }
     }
 }

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>What a leaving member has, and no other member has confirmed. It is the difference between two snapshots, so it needs no list.</summary>
-internal sealed class UnconfirmedData(HostedMember member, Handovers parts)
+internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
 {
     private const int MaxNamed = 5;
 
@@ -20,16 +20,9 @@ internal sealed class UnconfirmedData(HostedMember member, Handovers parts)
     /// <param name="status">The receiver's reply to the search.</param>
     public void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply status)
     {
-        if (Suits(transfer.Peer))
-        {
-            transfer.AddBroadcasts(BroadcastsOf(data));
-        }
+        LoadBroadcasts(transfer, data);
 
-        if (status.Role == HandoverRole.Earlier)
-        {
-            transfer.AddItems(ItemsOf(data));
-        }
-        else if (_confirmed is not null)
+        if (_confirmed is not null)
         {
             Add(ItemsOf(data));
         }
@@ -39,16 +32,22 @@ internal sealed class UnconfirmedData(HostedMember member, Handovers parts)
         }
         else
         {
-            transfer.Add(
-                ItemComparison.Request(data, parts.Sender.RoomIn(PacketChannel.Datagram, transfer.Peer), Add)
-            );
+            transfer.Add(ItemComparison.Request(data, transfer.DatagramRoom, Add));
         }
 
         void Add(IEnumerable<SharedItem<NodeIdentity>> items)
         {
             // Equal sums do not show that the receiver has the content of an event.
             transfer.AddItems(items.Union(_confirmed is null ? data.SpreadingEvents : []));
-            transfer.AddAges(status.Role == HandoverRole.Joining ? ItemsOf(data) : items);
+            transfer.AddAges(lifetimes, status.Role == HandoverRole.Joining ? ItemsOf(data) : items);
+        }
+    }
+
+    public void LoadBroadcasts(Transfer transfer, SharedData<NodeIdentity> data)
+    {
+        if (Suits(transfer.Peer))
+        {
+            transfer.AddBroadcasts(BroadcastsOf(data));
         }
     }
 
@@ -66,7 +65,8 @@ internal sealed class UnconfirmedData(HostedMember member, Handovers parts)
         return items.Count == 0 ? counts : $"{counts}; the newest are {newest}";
     }
 
-    private IEnumerable<SharedItem<NodeIdentity>> ItemsOf(SharedData<NodeIdentity> data) =>
+    /// <summary>The unconfirmed items of a snapshot.</summary>
+    public IEnumerable<SharedItem<NodeIdentity>> ItemsOf(SharedData<NodeIdentity> data) =>
         _confirmed is null ? data.Items
         : _confirmed.Digest == data.Digest ? []
         : data.Items.Where(_confirmed.Lacks);

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The time in which a member with seeds does not know yet whether there is a cluster. Those that it finds in this time were there
+/// Ends the stage <see cref="LifeStage.Seeking"/> of a member that finds no cluster. The members that it finds in this stage were there
 /// before it, whatever the clocks say: if their generations lie in its future, it tells all that it ranks behind them.
 /// </summary>
 internal sealed class Arrival : Feature
@@ -12,23 +12,16 @@ internal sealed class Arrival : Feature
     private const int MeetingPeriods = 3;
 
     private readonly HostedMember _member;
-    private readonly Action _ended;
     private long _meetsUntil;
     private bool _hasTraitsToSay;
 
-    public Arrival(HostedMember member, bool hasSeeds, Action ended)
+    public Arrival(HostedMember member, bool hasSeeds)
     {
-        (_member, _ended) = (member, ended);
-        DueAt = member.Clock.After(member.Options.AloneAfter);
-        _meetsUntil = hasSeeds ? Math.Max(DueAt, AfterMeeting) : 0;
-
-        if (!hasSeeds || member.Options.AloneAfter == TimeSpan.Zero)
-        {
-            End();
-        }
+        _member = member;
+        var aloneAt = member.Clock.After(member.Options.AloneAfter);
+        _meetsUntil = hasSeeds ? Math.Max(aloneAt, AfterMeeting) : 0;
+        DueAt = member.Life.Now.Stage == LifeStage.Seeking ? aloneAt : MemberClock.Never;
     }
-
-    public bool IsJoining { get; private set; } = true;
 
     private long AfterMeeting => _member.Clock.After(MeetingPeriods * _member.Options.Config.ProbePeriod);
 
@@ -45,14 +38,19 @@ internal sealed class Arrival : Feature
         }
     }
 
+    public override void LifeChanged(Life before, Life after)
+    {
+        if (before.Stage == LifeStage.Seeking && after.Stage != LifeStage.Seeking)
+        {
+            _meetsUntil = after.Stage == LifeStage.Alone ? _meetsUntil : AfterMeeting;
+            DueAt = _hasTraitsToSay ? 0 : MemberClock.Never;
+        }
+    }
+
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         switch (occurred.Kind)
         {
-            case SwimEventKind.Active or SwimEventKind.Defunct:
-                _meetsUntil = IsJoining ? AfterMeeting : _meetsUntil;
-                End();
-                break;
             case SwimEventKind.MemberUp when !_member.Guard.IsOff:
                 RankBehind(occurred.Identity.Generation);
                 break;
@@ -93,10 +91,9 @@ internal sealed class Arrival : Feature
 
     private void End()
     {
-        if (IsJoining)
+        if (_member.Life.Now.Stage == LifeStage.Seeking)
         {
-            (IsJoining, DueAt) = (false, _hasTraitsToSay ? 0 : MemberClock.Never);
-            _ended();
+            _member.Life.Become(LifeStage.Alone);
         }
     }
 }

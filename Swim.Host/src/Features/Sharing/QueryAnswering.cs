@@ -83,7 +83,7 @@ internal sealed class QueryAnswering(
         try
         {
             // The core of a member that has left answers no query, but its application may still ask its own member.
-            if (fault is null && member.Writes.AreLate)
+            if (fault is null && member.Life.Now.IsFinishing)
             {
                 DeliverIfOwn(asked, answer);
                 return;

@@ -38,16 +38,8 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
     public void Start(SwimNode node)
     {
         var nodeOptions = node.Options;
-        _stopTimeout = nodeOptions.LeaveTimeout;
-
-        // The statements must not join a transaction or a trace of the code that starts the host.
-        using (ExecutionContext.SuppressFlow())
-        {
-            // Some drivers block in their asynchronous methods.
-            _running = Pool.Run(() => RunAsync(node, nodeOptions));
-        }
-
-        node.Context.Watch("database seeds", _running);
+        _stopTimeout = new StopTimes(nodeOptions.LeaveTimeout).SeedRow;
+        _running = node.Context.Run("database seeds", () => RunAsync(node, nodeOptions));
     }
 
     public async ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken)

@@ -8,13 +8,14 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
 
     /// <summary>
     /// R20.8: accepts no further message, and says farewell on each channel after its last message and reply. It calls back when
-    /// all that can be reached have acknowledged. The caller waits for that limit at most, and then calls <see cref="Close"/>.
+    /// all that can be reached have acknowledged. The caller then calls <see cref="Close"/>, or earlier if its time is up.
     /// </summary>
-    public void Stop(TimeSpan limit, Action stopped)
+    /// <param name="patience">How long calls and waiting messages may hold up the farewell.</param>
+    public void Stop(TimeSpan patience, Action stopped)
     {
         _stopped += stopped;
         state.IsStopping = true;
-        _hurryAt = state.Clock.After(0.75 * limit);
+        _hurryAt = state.Clock.After(patience);
         state.WakeAt(_hurryAt);
 
         foreach (var transmission in messenger.Transmissions.Unrouted)

@@ -24,31 +24,25 @@ internal sealed partial class SwimService
     private void RunHandlers() =>
         _handlers = Task.WhenAll(_handled.Select(one => RunHandler(one.Subscription, one.Handler)));
 
-    private Task RunHandler(NodeSubscription subscription, ScopedHandler handler)
-    {
-        var running = subscription.RunAsync(handler, _handlersCancelled.Token);
-        Context.Watch($"handler {handler.Name}", running);
-        return running;
-    }
+    private Task RunHandler(NodeSubscription subscription, ScopedHandler handler) =>
+        Context.Run(
+            $"handler {handler.Name}",
+            () => subscription.RunAsync(handler, _handlersCancelled.Token)
+        );
 
-    /// <summary>Lets the handlers finish what the member has received, for as long as leaving may take, and then cancels them.</summary>
-    private async Task StopHandlersAsync()
+    public async Task EndHandlersAsync()
     {
-        _context?.Messenger.Close();
-
         if (_handled.Count == 0 || _handlersCancelled.IsCancellationRequested)
         {
             return;
         }
 
-        await _handlers
-            .WaitAsync(Settings.LeaveTimeout)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _handlers.WaitAsync(StopTimes.Handlers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _handled.ForEach(one => one.Subscription.Abandon());
         await Pool.CancelAsync(_handlersCancelled).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Context
             .FlushLogAsync()
-            .WaitAsync(Settings.LeaveTimeout)
+            .WaitAsync(StopTimes.Log)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -63,14 +63,15 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         }
     }
 
-    /// <summary>Delivers what was accepted and says farewell, until the token is cancelled at that limit.</summary>
-    public async Task StopAsync(TimeSpan limit, CancellationToken cancellationToken)
+    /// <summary>Delivers what was accepted and says farewell, until the token is cancelled.</summary>
+    /// <param name="patience">How long calls and waiting messages may hold up the farewell.</param>
+    public async Task StopAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         var stopped = new TaskCompletionSource();
 
         using (var scope = Driver.Enter())
         {
-            scope.Messenger.Stopping.Stop(limit, () => Scheduler.Post(stopped.SetResult));
+            scope.Messenger.Stopping.Stop(patience, () => Scheduler.Post(stopped.SetResult));
         }
 
         await stopped

@@ -114,7 +114,7 @@ public sealed class DelayTests : ChannelTest
         var hasStopped = false;
 
         from.Messages.Call(messenger =>
-            messenger.Stopping.Stop(TimeSpan.FromSeconds(2), () => hasStopped = true)
+            messenger.Stopping.Stop(TimeSpan.FromSeconds(1.5), () => hasStopped = true)
         );
         Cluster.Run(0.01);
 

@@ -3,8 +3,6 @@ namespace Swim.Host.Tests.Simulated.Sharing;
 /// <summary>R17.6 and R17.7: what a member has when it becomes ready, and which of two writes stays.</summary>
 public sealed class JoinHandoverTests
 {
-    private const int JoinIncomplete = 64;
-
     private readonly VirtualCluster _cluster = new();
 
     [Fact]
@@ -53,7 +51,7 @@ public sealed class JoinHandoverTests
 
         _cluster.Within(4.5, () => second.Process.IsReady);
 
-        Assert.Equal(warnings, second.Logged(JoinIncomplete));
+        Assert.Equal(warnings, second.Logged(TestLog.JoinIncomplete));
         Assert.Equal(warnings == 0, second.Member.Snapshot.TryGetState("key", out _));
     }
 

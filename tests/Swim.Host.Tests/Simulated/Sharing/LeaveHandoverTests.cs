@@ -4,7 +4,6 @@ namespace Swim.Host.Tests.Simulated.Sharing;
 public sealed class LeaveHandoverTests
 {
     private const int KnowsNoMember = 14;
-    private const int DataNotHandedOver = 65;
     private const int LeaveUnconfirmed = 66;
     private const int ItemNeedsStream = 68;
 
@@ -87,7 +86,10 @@ public sealed class LeaveHandoverTests
 
         Assert.InRange(Stop(all), 0, 0.05);
 
-        Assert.All(all, one => Assert.Equal(0, one.Logged(DataNotHandedOver) + one.Logged(LeaveUnconfirmed)));
+        Assert.All(
+            all,
+            one => Assert.Equal(0, one.Logged(TestLog.DataNotHandedOver) + one.Logged(LeaveUnconfirmed))
+        );
     }
 
     [Fact]
@@ -112,7 +114,7 @@ public sealed class LeaveHandoverTests
 
         Assert.InRange(Stop(all[1]), 0, Defaults.LeaveTimeout.TotalSeconds);
 
-        var warning = Assert.Single(all[1].Process.Log.Entries(DataNotHandedOver)).Message;
+        var warning = Assert.Single(all[1].Process.Log.Entries(TestLog.DataNotHandedOver)).Message;
         Assert.Contains(
             $"values: 1, events: 0, custom broadcasts: 0; the newest are '{PrintableText.Of("order\n7")}'",
             warning
@@ -133,7 +135,7 @@ public sealed class LeaveHandoverTests
 
         Stop(tool);
 
-        Assert.Equal(warnings, tool.Logged(DataNotHandedOver));
+        Assert.Equal(warnings, tool.Logged(TestLog.DataNotHandedOver));
     }
 
     [Fact]
@@ -186,7 +188,7 @@ public sealed class LeaveHandoverTests
 
         Assert.InRange(Stop(all[1]), 0, Defaults.Config.ProbeRtt.TotalSeconds + 0.05);
 
-        Assert.Equal((0, 1), (all[1].Logged(DataNotHandedOver), all[1].Logged(LeaveUnconfirmed)));
+        Assert.Equal((0, 1), (all[1].Logged(TestLog.DataNotHandedOver), all[1].Logged(LeaveUnconfirmed)));
     }
 
     [Fact]

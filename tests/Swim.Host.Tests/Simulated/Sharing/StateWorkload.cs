@@ -177,11 +177,11 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
     /// <summary>A write that still waits for the first sync when its member leaves by <c>LeaveAsync</c> is refused, and so not acknowledged.</summary>
     private void Write(VirtualProcess process, string key, byte[]? value, double lifetime, Action write)
     {
-        process.Machine.Do(() => process.Parts.FirstSync.After(Record));
+        process.Machine.Do(() => process.Member.Life.WhenWritable(Record));
 
         void Record()
         {
-            if (!process.Member.Snapshot.HasLeft || process.Member.Writes.AreLate)
+            if (!process.Member.Snapshot.HasLeft || process.Member.Life.Now.IsFinishing)
             {
                 _history.Record(process, key, value, lifetime, write);
             }

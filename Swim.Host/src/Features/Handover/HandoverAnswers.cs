@@ -1,0 +1,161 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>Takes the records and items in the requests of other members, and replies. No reply to a datagram is longer than its request (R18.4).</summary>
+internal sealed class HandoverAnswers(
+    HostedMember member,
+    HandoverSender sender,
+    ILifetimes lifetimes,
+    RecentLeaves leaves,
+    RecentChanges changes,
+    JoinHandover joining
+)
+{
+    // R18.4: so many unknown members can be introduced by handovers in one probe period.
+    private const int MaxIntroductions = 64;
+
+    private long _periodEndsAt;
+    private int _introductions;
+
+    public void Answer(Packet<NodeIdentity> packet, HandoverNote request, ISwimRuntime<NodeIdentity> route)
+    {
+        TakeRecords(packet.Updates);
+
+        if (request.Kind == HandoverKind.Take)
+        {
+            ExtendLeaves(packet.Updates, request.Body.ToArray());
+        }
+
+        if (!member.IsDefunct)
+        {
+            TakeItems(packet.Items);
+        }
+
+        TakeMetadata(packet.Items);
+
+        var body = request.Kind switch
+        {
+            HandoverKind.Status => new HandoverStatus(member.Snapshot.Data.Digest, joining.ReadyFor).Write(),
+            HandoverKind.Compare => ItemComparison.Answer(member.Snapshot.Data, request.Body.Span),
+            HandoverKind.Ages => AgeComparison.Answer(lifetimes, request.Body.Span),
+            _ => [],
+        };
+
+        if (request.Kind == HandoverKind.News)
+        {
+            SendNews(packet, route);
+        }
+
+        if (request.Kind == HandoverKind.Collect)
+        {
+            SendWaitingAnswer(packet, route);
+        }
+        else if (body.Length <= request.Body.Length)
+        {
+            var reply = request with { Role = member.Life.Now.ToRole(), Body = body };
+            sender.Reply(packet, reply.ToItem(packet.Items[0].Owner), route);
+        }
+    }
+
+    private void TakeRecords(ArraySegment<MemberRecord<NodeIdentity>> records)
+    {
+        foreach (var record in records.Where(IsNews))
+        {
+            member.Instance.ApplyMany([record], disseminate: true, member.Runtime);
+        }
+    }
+
+    private void ExtendLeaves(ArraySegment<MemberRecord<NodeIdentity>> records, byte[] periodsLeft)
+    {
+        foreach (var (record, periods) in records.Zip(periodsLeft))
+        {
+            if (
+                RecentLeaves.IsLeave(record, member.Options.Config)
+                && RecentLeaves.HasLeft(member, record.Identity)
+            )
+            {
+                leaves.Extend(record, periods);
+            }
+        }
+    }
+
+    private bool IsNews(MemberRecord<NodeIdentity> record)
+    {
+        var snapshot = member.Snapshot;
+
+        if (record.Identity.HasSameAddress(member.Identity) || record.Status == MemberStatus.Suspect)
+        {
+            return false;
+        }
+
+        if (snapshot.TryGetMember(record.Identity, out var known))
+        {
+            return known.Identity == record.Identity
+                ? !record.IsActive && !RecentLeaves.HasLeft(member, record.Identity)
+                : known.Identity.Generation < record.Identity.Generation;
+        }
+
+        if (member.Clock.Now >= _periodEndsAt)
+        {
+            _periodEndsAt = member.Clock.After(member.Options.Config.ProbePeriod);
+            _introductions = 0;
+        }
+
+        return snapshot.MembershipState.Count < member.Instance.Config.MaxMembers
+            && ++_introductions <= MaxIntroductions;
+    }
+
+    public void TakeItems(ArraySegment<SharedItem<NodeIdentity>> items)
+    {
+        var data = member.Snapshot.Data;
+
+        foreach (var item in items)
+        {
+            if (
+                item is { Kind: SharedItemKind.State or SharedItemKind.Event, IsNotice: false }
+                && (data.Lacks(item) || data.LacksContent(item))
+            )
+            {
+                member.Instance.Adopt(item, member.Runtime);
+            }
+        }
+    }
+
+    private void TakeMetadata(ArraySegment<SharedItem<NodeIdentity>> items)
+    {
+        foreach (var item in items.Where(one => one is { Kind: SharedItemKind.Metadata, IsNotice: false }))
+        {
+            if (!(member.Snapshot.Data.Find(item)?.Version >= item.Version))
+            {
+                member.Instance.Adopt(item, member.Runtime);
+            }
+        }
+    }
+
+    /// <summary>R18.4: the news are longer than their request, so only a stream gets them.</summary>
+    private void SendNews(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)
+    {
+        var asker = packet.Header.Source;
+
+        if (packet.Channel == PacketChannel.Stream && changes.Answer(asker) is { Records: [_, ..] } news)
+        {
+            sender.Reply(asker, news, route);
+        }
+    }
+
+    /// <summary>R17.3: the table keeps an answer under the member that has asked, and only a stream shows that the request is that member's.</summary>
+    private void SendWaitingAnswer(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)
+    {
+        if (
+            packet is { Channel: PacketChannel.Stream, Items: [_, var notice] }
+            && member.Snapshot.Data.Find(AnswerOf(packet.Header.Source, notice)) is { } waiting
+        )
+        {
+            sender.Reply(packet, AnswerOf(member.Identity, waiting), route);
+        }
+
+        static SharedItem<NodeIdentity> AnswerOf(NodeIdentity owner, SharedItem<NodeIdentity> item) =>
+            new(SharedItemKind.Answer, item.Key, owner, item.Version, item.Length, item.Content);
+    }
+}

@@ -1,0 +1,90 @@
+namespace Swim.Host;
+
+/// <summary>
+/// Owns the <see cref="Life"/> of a member. Only the loop changes it, and any thread may read it.
+/// <para>
+/// The core decides when the member meets another, is declared Down or has left. It publishes its snapshot before it tells the host, so a
+/// reader could see a member in the snapshot and an outdated stage. Each read therefore brings the life up to date with a snapshot.
+/// </para>
+/// </summary>
+/// <param name="changed">Gets the life before and after each change.</param>
+internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first, Action<Life, Life> changed)
+{
+    private readonly List<(Func<Life, bool> Holds, Action Work)> _waiting = [];
+    private volatile Life _life = first;
+
+    public Life Now => Read().Life;
+
+    /// <summary>Returns the life with a snapshot that is at least as new, and so has what a join has brought.</summary>
+    public (Life Life, SwimSnapshot<NodeIdentity> Snapshot) Read()
+    {
+        var life = _life;
+        var snapshot = instance.Snapshot;
+        var current = snapshot.ConnectionState switch
+        {
+            ConnectionState.Active when life.HasMetNobody => life.Meet(snapshot.IsInFirstSync),
+            ConnectionState.Defunct when snapshot.HasLeft && life.Stage < LifeStage.Left => life.Become(
+                LifeStage.Left
+            ),
+            ConnectionState.Defunct when life.Stage < LifeStage.Down => life.Become(LifeStage.Down),
+            _ => life,
+        };
+        return (current, snapshot);
+    }
+
+    /// <summary>Takes an event of the core, before any feature gets it.</summary>
+    public void Follow(SwimEventKind kind)
+    {
+        // The snapshot does not show a first member that has left again within the same step.
+        if (kind == SwimEventKind.Active && _life.HasMetNobody)
+        {
+            Publish(_life.Meet(instance.Snapshot.IsInFirstSync));
+        }
+        else if (kind == SwimEventKind.Defunct)
+        {
+            Publish(Now);
+        }
+    }
+
+    /// <inheritdoc cref="Life.Become"/>
+    public void Become(LifeStage next) => Publish(Now.Become(next));
+
+    /// <summary>Runs the writes that wait, so it must not be called in the middle of a step.</summary>
+    public void ReleaseWrites() => Publish(Now.ReleaseWrites());
+
+    public void BeginStop() => Publish(Now.BeginStop());
+
+    public void EndStop() => Publish(Now.EndStop());
+
+    /// <summary>Runs work that does not throw: at once if the condition holds, and otherwise in its order as soon as it does.</summary>
+    public void When(Func<Life, bool> holds, Action work)
+    {
+        if (holds(Now))
+        {
+            work();
+        }
+        else
+        {
+            _waiting.Add((holds, work));
+        }
+    }
+
+    /// <summary>Runs a write of a state when it no longer has to wait, which is at the member's stop at the latest.</summary>
+    public void WhenWritable(Action write) => When(life => !life.HoldsWrites, write);
+
+    private void Publish(Life next)
+    {
+        var before = _life;
+
+        if (next == before)
+        {
+            return;
+        }
+
+        _life = next;
+        var due = _waiting.FindAll(one => one.Holds(next));
+        _waiting.RemoveAll(one => one.Holds(next));
+        due.ForEach(one => one.Work());
+        changed(before, next);
+    }
+}

@@ -1,0 +1,14 @@
+namespace Swim.Host;
+
+/// <summary>The steps that a host adds to the stop of its member. <see cref="MemberStop"/> calls them in this order.</summary>
+internal interface IStoppingHost
+{
+    /// <summary>Waits while the others stop sending work, which the extensions use to finish theirs.</summary>
+    Task DrainAsync(CancellationToken limit);
+
+    /// <summary>Removes the member from its tables of seeds, and stops offering it to the application.</summary>
+    Task WithdrawAsync();
+
+    /// <summary>Lets the registered handlers finish what the member has received, and then cancels them.</summary>
+    Task EndHandlersAsync();
+}

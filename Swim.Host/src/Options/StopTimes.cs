@@ -1,0 +1,47 @@
+namespace Swim.Host;
+
+/// <summary>Names each wait of a stop as a share of <see cref="SwimNodeOptions.LeaveTimeout"/>. <c>MemberStop</c> has their order.</summary>
+internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
+{
+    /// <summary>For an extension to finish its work, unless it has its own limit.</summary>
+    public TimeSpan Extension => LeaveTimeout;
+
+    /// <summary>For the round that serves members of earlier releases, which delays the leave.</summary>
+    public TimeSpan RoundBeforeLeave => LeaveTimeout / 2;
+
+    /// <summary>For a busy loop to announce the leave, once it has been told to hurry.</summary>
+    public TimeSpan Announcement => LeaveTimeout / 2;
+
+    /// <summary>For the handover of the leave, or of a later write. The rest of a disposal is for the log and the files.</summary>
+    public TimeSpan Handover => 0.9 * LeaveTimeout;
+
+    /// <summary>For a successor to confirm something, before the member looks for another.</summary>
+    public TimeSpan Stall => LeaveTimeout / 4;
+
+    /// <summary>For the row in each table of seeds to be removed.</summary>
+    public TimeSpan SeedRow => LeaveTimeout;
+
+    /// <summary>For all steps of a node's disposal together.</summary>
+    public TimeSpan Disposal => LeaveTimeout;
+
+    /// <summary>For the extensions within a disposal. The other half is for the farewell.</summary>
+    public TimeSpan LastWork => LeaveTimeout / 2;
+
+    /// <summary>For the calls and the waiting messages that hold up the farewell.</summary>
+    public TimeSpan LastCalls => 0.75 * LeaveTimeout;
+
+    /// <summary>For the registered handlers to read the messages that have arrived.</summary>
+    public TimeSpan Handlers => LeaveTimeout;
+
+    /// <summary>For the log to be written.</summary>
+    public TimeSpan Log => LeaveTimeout;
+
+    /// <summary>For the extensions of a process that exits without stopping its host.</summary>
+    public TimeSpan Exit => 2 * LeaveTimeout;
+
+    /// <summary>For that exit if the thread pool is starved, so that the timer of <see cref="Exit"/> does not ring.</summary>
+    public TimeSpan StarvedExit => 3 * LeaveTimeout;
+
+    /// <summary>For silent members while no data is at stake.</summary>
+    public TimeSpan Patience(TimeSpan probeRtt) => probeRtt < Stall ? probeRtt : Stall;
+}
