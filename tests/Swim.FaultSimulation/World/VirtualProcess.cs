@@ -137,10 +137,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public bool IsServing => IsAvailable && !IsStopping && !_isAway;
 
     /// <summary>Whether its health check would pass.</summary>
-    public bool IsReady =>
-        IsServing
-        && Member.Life.Now.Stage != LifeStage.Seeking
-        && Member.Life.Now.ToRole() == HandoverRole.Ready;
+    public bool IsReady => IsServing && Parts.ReadReadiness() == Readiness.Ready;
     public bool CanWriteFiles => !_machine.IsDiskFull && !LacksDescriptors;
     public NodeIdentity Identity => Member.Instance.Identity;
     public HostedMember Member => Parts.Member;
@@ -185,19 +182,15 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public void Leave()
     {
         _isAway = true;
-        Post(() => Parts.Handovers.Leaving.Begin(isStopping: false));
+        Post(_stop.Leave);
     }
 
-    public void Rejoin()
-    {
-        Post(() => Parts.Handovers.Leaving.WhenDone(() => Post(Return)));
-
-        void Return()
+    public void Rejoin() =>
+        Post(() =>
         {
-            Member.Rejoin();
+            _stop.Rejoin();
             _isAway = false;
-        }
-    }
+        });
 
     public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
 
