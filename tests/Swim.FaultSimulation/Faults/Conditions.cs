@@ -18,7 +18,11 @@ internal sealed class Conditions(VirtualCluster cluster, Action repairNames)
     public void Keep(Action apply, double seconds)
     {
         Keep(apply);
-        cluster.After(seconds, End);
+
+        if (double.IsFinite(seconds))
+        {
+            cluster.After(seconds, End);
+        }
 
         void End()
         {
@@ -31,6 +35,7 @@ internal sealed class Conditions(VirtualCluster cluster, Action repairNames)
     {
         cluster.Network.Heal();
         cluster.Network.HasStreams = true;
+        cluster.MaxPacketBytes = null;
         cluster.Degrade(percent: 0);
         cluster.CarriesSegment = (_, _) => true;
         cluster.Database?.Heal();
@@ -43,6 +48,9 @@ internal sealed class Conditions(VirtualCluster cluster, Action repairNames)
     {
         machine.RejectsTcp = false;
         machine.RejectsUdp = false;
+        machine.DropsUdp = false;
+        machine.ForwardsOnlyTcp = false;
+        machine.BitsPerSecond = null;
         machine.HidesClosedPorts = false;
         machine.Icmp.AreDropped = false;
         machine.IsDiskFull = false;

@@ -41,11 +41,20 @@ internal enum Harm
     /// <summary>Files cannot be written, or only slowly.</summary>
     Disk = 2048,
 
+    /// <summary>A link has little bandwidth.</summary>
+    SlowLink = 4096,
+
+    /// <summary>Long packets are lost without a sign, so a TCP connection hangs at its first long segment.</summary>
+    LongPacketsLost = 8192,
+
+    /// <summary>Datagrams do not pass, while TCP does.</summary>
+    NoDatagrams = 16384,
+
     /// <summary>Membership changes without the consent of those concerned, so the cluster has to recover afterwards.</summary>
     Outage = Crash | Silence,
 }
 
-/// <summary>One way in which things go wrong. <see cref="All"/> has every kind, and each workload meets them all.</summary>
+/// <summary>One way in which things go wrong. <see cref="All"/> has the kinds that each workload meets.</summary>
 /// <param name="Name">Its name in a timeline.</param>
 /// <param name="Harm">What it does to the cluster.</param>
 /// <param name="Durations">The seconds for which it may last.</param>

@@ -46,6 +46,10 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>Keeps a condition in force until the fault's end. It is applied again whenever another fault ends or a machine is added.</summary>
     public void Keep(Action apply) => run.Conditions.Keep(apply, Until - Cluster.Seconds);
 
+    /// <summary>Keeps a condition in force for so long, but not beyond the fault's end.</summary>
+    public void Keep(Action apply, double seconds) =>
+        run.Conditions.Keep(apply, Math.Min(seconds, Until - Cluster.Seconds));
+
     public void AtEnd(Action action) => Cluster.After(Seconds, action);
 
     public void Tell(string what) => run.Timeline.Tell(what);
@@ -53,7 +57,10 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     public override string ToString()
     {
         var victims = Victims.Count == 0 ? "" : $" at {string.Join(", ", Victims)}";
-        var time = Until > From ? $" for {Seconds} s" : "";
+        var time =
+            double.IsInfinity(Until) ? " for good"
+            : Until > From ? $" for {Seconds} s"
+            : "";
         return fault.Number == 0 ? $"{Kind}" : $"fault {fault.Number}: {Kind}{victims}{time}";
     }
 }

@@ -61,6 +61,53 @@ internal sealed record Scenario(
         return Of(randomSeed) with { Faults = faults, AwaitsReadiness = true, IsOrdinaryDay = true };
     }
 
+    /// <summary>An ordinary day with one of the <see cref="Disturbances"/>, which meets a start or a stop.</summary>
+    public static Scenario OfDisturbance(int randomSeed)
+    {
+        var day = OfOrdinaryDay(randomSeed);
+        var random = new Random(randomSeed ^ 0x5A5A5A5A);
+        var kind = random.Draw(Weighted(Disturbances.All));
+        var seconds = random.Draw(kind.Durations);
+
+        // The faults of an ordinary day start and stop instances at these parts of their time.
+        var met = random.Draw(day.Faults);
+        var at = met.At + (met.Seconds * random.Draw([0, 0, 1 / 3.0, 0.5, 2 / 3.0, 1]));
+
+        if (kind == Disturbances.Stall)
+        {
+            at += random.Draw([0.01, 0.1, 1]) * random.NextDouble();
+        }
+        else if (kind.Harm.HasFlag(Harm.NoDatagrams) && random.Next(2) == 0)
+        {
+            at = 0;
+        }
+        else
+        {
+            at = Math.Max(at - (Math.Max(seconds / 2, 4) * random.NextDouble()), 0);
+        }
+
+        var faults = day.Faults.Append(new Fault(0, kind, at, seconds, random.Next()));
+        return day with
+        {
+            Faults =
+            [
+                .. faults.OrderBy(one => one.At).Select((one, index) => one with { Number = index + 1 }),
+            ],
+        };
+    }
+
+    /// <summary>Faults of every kind, starts and stops in numbers, and the <see cref="Disturbances"/>.</summary>
+    public static Scenario OfOverlappingFaults(int randomSeed)
+    {
+        var scenario = Of(randomSeed);
+        var kinds = FaultKind
+            .All.Where(kind => scenario.HasWitness || !DatabaseFaults.All.Contains(kind))
+            .Union([.. LifecycleFaults.Ordinary, LifecycleFaults.CrashDuringStop])
+            .Concat([.. Disturbances.All, .. Disturbances.All, .. Disturbances.All]);
+        var faults = DrawFaults(new Random(~randomSeed), kinds, FirstFaultAt, double.PositiveInfinity);
+        return scenario with { Faults = faults, AwaitsReadiness = true };
+    }
+
     /// <summary>The sizes lie on both sides of 31 voters and of 40 connections.</summary>
     public static Scenario OfLargeCluster(int randomSeed)
     {
@@ -152,6 +199,9 @@ internal sealed record Scenario(
     public override string ToString() =>
         $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasPartialWitness ? "some with" : HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
 
+    private static List<FaultKind> Weighted(IEnumerable<FaultKind> kinds) =>
+        [.. kinds.SelectMany(kind => Enumerable.Repeat(kind, kind.Weight))];
+
     private static List<Fault> DrawFaults(
         Random random,
         IEnumerable<FaultKind> kinds,
@@ -159,7 +209,7 @@ internal sealed record Scenario(
         double maxSeconds
     )
     {
-        var weighted = kinds.SelectMany(kind => Enumerable.Repeat(kind, kind.Weight)).ToList();
+        var weighted = Weighted(kinds);
         List<Fault> faults = [];
 
         for (var count = random.Next(3, 8); faults.Count < count; )

@@ -28,6 +28,12 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public double LookupSeconds { get; set; } = 0.002;
     public bool BlocksDatagrams { get; set; }
 
+    /// <summary>
+    /// A tunnel between all machines silently drops IP packets above this length; null for none. A TCP connection hangs from its first long
+    /// segment on, until the tunnel is gone.
+    /// </summary>
+    public int? MaxPacketBytes { get; set; }
+
     /// <summary>The witness of the processes that start from now on; null for none.</summary>
     public VirtualDatabase? Database { get; set; }
 
@@ -56,6 +62,8 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public bool IsWhole => Running.All(one => one.Sees(Running.Where(other => other != one)));
 
     public static long TicksOf(double seconds) => (long)(seconds * TimeSpan.TicksPerSecond);
+
+    public bool Fits(int packetBytes) => !(packetBytes > MaxPacketBytes);
 
     /// <summary>A machine whose member has not started.</summary>
     public VirtualMachine Add(SwimNodeOptions? options = null, params VirtualMachine[] seeds)

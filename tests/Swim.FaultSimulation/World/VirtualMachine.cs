@@ -58,6 +58,15 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>Whether that firewall is on the machine itself, so that its own datagrams fail at once.</summary>
     public bool HasOwnFirewall { get; set; }
 
+    /// <summary>Whether a firewall silently drops each datagram from and to this machine.</summary>
+    public bool DropsUdp { get; set; }
+
+    /// <summary>Whether its UDP port looks closed while its own datagrams get out, as with <c>docker run -p 7946:7946</c>.</summary>
+    public bool ForwardsOnlyTcp { get; set; }
+
+    /// <summary>The bandwidth of its link in each direction; null for no limit.</summary>
+    public double? BitsPerSecond { get; set; }
+
     /// <summary>Whether a proxy accepts its connections, also while no member runs.</summary>
     public bool HasSidecar { get; set; }
 
@@ -91,6 +100,39 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     public NodeIdentity Identity => Member.Instance.Identity;
     public KeyState Keys => Parts.Keys.Rotation.State;
     public IReadOnlyList<SwimHint> Hints => Parts.Diagnosis.Hints.Read();
+
+    private VirtualLink Outgoing => field ??= new(cluster, this);
+    private VirtualLink Incoming => field ??= new(cluster, this);
+
+    public bool HasSlowLinkTo(VirtualMachine other) => (BitsPerSecond ?? other.BitsPerSecond) is not null;
+
+    /// <summary>Whether the packets of an open TCP connection get to that machine.</summary>
+    public bool Reaches(VirtualMachine other) =>
+        IsOnNetwork
+        && other.IsOnNetwork
+        && cluster.Network.HasStreams
+        && cluster.Network.Connects(Number, other.Number);
+
+    /// <summary>Takes the links of both machines for these bytes of a TCP connection, and returns the ticks until they have passed.</summary>
+    public long Transmit(VirtualMachine to, int bytes) =>
+        Math.Max(Outgoing.Carry(bytes), to.Incoming.Carry(bytes));
+
+    /// <summary>Returns the ticks that a datagram waits for the links of both machines, or null if it is dropped on its way.</summary>
+    public long? TransmitDatagram(VirtualMachine to, int packetBytes) =>
+        !DropsUdp
+        && !to.DropsUdp
+        && cluster.Fits(packetBytes)
+        && Outgoing.CarryDatagram(packetBytes) is { } sent
+        && to.Incoming.CarryDatagram(packetBytes) is { } received
+            ? Math.Max(sent, received)
+            : null;
+
+    /// <summary>TCP from and to this machine is refused for so long, as by a sidecar that has not started yet.</summary>
+    public void RejectTcpFor(double seconds)
+    {
+        RejectsTcp = true;
+        cluster.After(seconds, () => RejectsTcp = false);
+    }
 
     public VirtualMachine Start()
     {

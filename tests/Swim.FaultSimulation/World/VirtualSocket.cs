@@ -190,15 +190,33 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             _isCarrying = false;
             cluster.After(0.001, () => Fail(SocketEnd.Reset));
         }
-        else if (DelayTo(Other!.Owner.Machine, _bytesUnderWay) is { } delay)
+        else if (
+            _underWay.TakeWhile(bytes => cluster.Fits(bytes.Length + VirtualLink.SegmentHeaders)).Count()
+                is > 0
+                    and var count
+            && DelayTo(Other!.Owner.Machine, _bytesUnderWay) is { } delay
+        )
         {
-            var count = _underWay.Count;
-            cluster.At(cluster.Ticks + delay, () => Arrive(count));
+            Transmit(Other.Owner.Machine, _underWay.Take(count).Sum(bytes => bytes.Length), delay, count);
         }
         else if (!IsClosed || cluster.Seconds < _closedAt + LingerSeconds)
         {
             cluster.After(RetrySeconds, CarryNext);
         }
+    }
+
+    /// <summary>On a slow link the connection takes turns with others, until these bytes of a flight have passed.</summary>
+    private void Transmit(VirtualMachine to, int bytes, long delay, int count)
+    {
+        if (bytes == 0 || !owner.Machine.HasSlowLinkTo(to))
+        {
+            cluster.At(cluster.Ticks + delay, () => Arrive(count));
+            return;
+        }
+
+        var turn = Math.Min(bytes, VirtualLink.TurnBytes);
+        var wait = owner.Machine.Transmit(to, turn);
+        cluster.At(cluster.Ticks + wait, () => Transmit(to, bytes - turn, Math.Max(delay - wait, 0), count));
     }
 
     private void Arrive(int count)

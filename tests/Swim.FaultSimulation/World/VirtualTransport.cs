@@ -5,16 +5,8 @@ namespace Swim.FaultSimulation;
 /// <summary>The sockets of membership in one process: its datagrams, its streams, and its checks of other machines' ports.</summary>
 internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess process)
 {
-    // The headers of IPv4 with UDP, and with TCP and its timestamps.
-    private const int DatagramHeaders = 28;
-    private const int SegmentHeaders = 52;
-
-    // The other end of each connection, and when the last frame arrives there.
-    private readonly Dictionary<
-        StreamConnection,
-        (VirtualProcess Peer, StreamConnection End, long At)
-    > _links = [];
-    private readonly Dictionary<VirtualProcess, StreamConnection> _opened = [];
+    private readonly Dictionary<StreamConnection, VirtualStream> _streams = [];
+    private readonly Dictionary<VirtualProcess, VirtualStream> _opened = [];
     private readonly List<PortCheck> _checks = [];
 
     /// <summary>What it has sent, with the headers of one packet for each datagram and each frame.</summary>
@@ -27,14 +19,14 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     public bool SendDatagram(NodeIdentity to, byte[] bytes)
     {
         Member.Telemetry.Sent(bytes.Length);
-        BytesSent += bytes.Length + DatagramHeaders;
+        BytesSent += bytes.Length + VirtualLink.DatagramHeaders;
 
         var port = to.EndPoint;
         var checks = _checks.FindAll(check => check.Waiting.Contains(port));
 
         foreach (var receiver in Machine.MachinesAt(port).Where(other => !RejectsUdp(other)))
         {
-            Carry(Machine, receiver, Deliver);
+            Carry(Machine, receiver, Deliver, bytes.Length);
 
             // A check asks again just before each datagram. The two take the same path, so they keep their order.
             void Deliver()
@@ -51,7 +43,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     {
         var receiver = over is null
             ? Machine.MachinesAt(to.EndPoint).FirstOrDefault()
-            : _links[over].Peer.Machine;
+            : _streams[over].Receiver.Machine;
         var delay =
             receiver is null || IsSilent(receiver, isOpening: over is null)
                 ? default
@@ -59,7 +51,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
 
         if (delay.IsValueNone || !Network.HasStreams || over is { IsClosed: true })
         {
-            cluster.After(2, () => process.Call(now => Member.StreamFailed(now, to)));
+            Fail(to, seconds: 2);
         }
         else if (
             receiver is not { IsRunning: true, Options.Streams: true, RejectsTcp: false }
@@ -68,23 +60,29 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         {
             var refusal = new Host.Finding.SocketFault(EvidenceKind.OwnConnectionRefused, to);
             cluster.After(0.001, () => process.Call(_ => Member.Notice(refusal)));
-            cluster.After(0.001, () => process.Call(now => Member.StreamFailed(now, to)));
+            Fail(to, seconds: 0.001);
         }
         else
         {
-            BytesSent += bytes.Length + SegmentHeaders;
-            over ??= ConnectionTo(receiver.Process);
-            var (peer, end, lastAt) = _links[over];
-            var at = Math.Max(lastAt, cluster.Ticks + delay.Value);
-            _links[over] = (peer, end, at);
-            cluster.At(at, () => peer.Call(now => peer.Member.ReceiveFrame(now, bytes, end)));
+            BytesSent += bytes.Length + VirtualLink.SegmentHeaders;
+            var stream = over is null ? StreamTo(receiver.Process) : _streams[over];
+
+            if (!stream.TrySend(to, bytes, delay.Value))
+            {
+                Member.Telemetry.StreamRefused(StreamRefusal.SendQueueFull);
+                Fail(to, seconds: 0);
+            }
         }
     }
+
+    /// <summary>Tells the member after so long that a frame was not written.</summary>
+    public void Fail(NodeIdentity to, double seconds) =>
+        cluster.After(seconds, () => process.Call(now => Member.StreamFailed(now, to)));
 
     public void Close(StreamConnection connection)
     {
         connection.Close();
-        _links.GetValueOrDefault(connection).End?.Close();
+        _streams.GetValueOrDefault(connection)?.Close();
     }
 
     /// <summary>Does what <see cref="ClosedPorts"/> does with real sockets, and gives the same results.</summary>
@@ -159,17 +157,21 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     private bool ReportsClosedPort(VirtualMachine other) =>
         other is { IsRunning: false, HidesClosedPorts: false } && other.Icmp.TrySend(Machine);
 
-    private void Carry(VirtualMachine from, VirtualMachine to, Action arrive)
+    private void Carry(VirtualMachine from, VirtualMachine to, Action arrive, int length = 0)
     {
-        var fate = cluster.BlocksDatagrams ? default : Network.Send(from.Number, to.Number);
+        var wait = cluster.BlocksDatagrams
+            ? null
+            : from.TransmitDatagram(to, length + VirtualLink.DatagramHeaders);
+        var fate = wait is null ? default : Network.Send(from.Number, to.Number);
 
         for (var copy = 0; copy < fate.Copies; copy++)
         {
-            cluster.At(cluster.Ticks + (copy == 0 ? fate.First : fate.Second), arrive);
+            cluster.At(cluster.Ticks + wait!.Value + (copy == 0 ? fate.First : fate.Second), arrive);
         }
     }
 
-    private bool RejectsUdp(VirtualMachine other) => Machine.RejectsUdp || other.RejectsUdp;
+    private bool RejectsUdp(VirtualMachine other) =>
+        Machine.RejectsUdp || other.RejectsUdp || other.ForwardsOnlyTcp;
 
     /// <summary>Whether a frame for that machine gets neither through nor a refusal.</summary>
     private bool IsSilent(VirtualMachine other, bool isOpening) =>
@@ -181,18 +183,16 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             && (process.LacksDescriptors || other is { IsRunning: true, Process.LacksDescriptors: true })
         );
 
-    private StreamConnection ConnectionTo(VirtualProcess peer)
+    private VirtualStream StreamTo(VirtualProcess peer)
     {
-        if (_opened.GetValueOrDefault(peer) is not { IsClosed: false })
+        if (_opened.GetValueOrDefault(peer) is not { Connection.IsClosed: false } stream)
         {
-            var own = new StreamConnection(new(), false, default);
-            var other = new StreamConnection(new(), true, default);
-            _opened[peer] = own;
-            _links[own] = (peer, other, 0);
-            peer.Transport._links[other] = (process, own, 0);
+            _opened[peer] = stream = new VirtualStream(process, peer);
+            _streams[stream.Connection] = stream;
+            peer.Transport._streams[stream.Back.Connection] = stream.Back;
         }
 
-        return _opened[peer];
+        return stream;
     }
 
     private sealed record PortCheck(HashSet<IPEndPoint> Waiting, Action<object> Ended);
