@@ -63,6 +63,12 @@ internal abstract record Finding
     /// <summary>The system did not send a datagram to a member, or the machine of that one refused a connection.</summary>
     public sealed record SocketFault(EvidenceKind Kind, NodeIdentity Member) : Finding;
 
+    /// <summary>R16.9: frames for that member may not have arrived. A request is worth repeating from <paramref name="RetryAt"/> on, by the member's clock.</summary>
+    public sealed record StreamFailed(NodeIdentity Member, long RetryAt) : Finding;
+
+    /// <summary>R16.11: long TCP packets to that member get lost, or pass again.</summary>
+    public sealed record LongPacketsJudged(NodeIdentity Member, bool AreLost) : Finding;
+
     /// <summary>This member knows no other, and asked its seeds.</summary>
     /// <param name="Seeds">The seeds that were asked.</param>
     /// <param name="Unresolved">The names of further seeds, which cannot be resolved.</param>

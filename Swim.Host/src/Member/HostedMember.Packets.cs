@@ -3,11 +3,6 @@ namespace Swim.Host;
 /// <content>The packets that arrive and leave, as datagrams and over streams.</content>
 internal sealed partial class HostedMember : IGuardedMember
 {
-    // A member whose datagrams get through receives two in a probe period, and at least one in eight (R14.1).
-    private const int SilentPeriods = 8;
-
-    private long? _lastDatagramAt;
-
     /// <summary>R16.8: how Announces travel, as datagrams may not get through.</summary>
     private enum Announces
     {
@@ -19,11 +14,9 @@ internal sealed partial class HostedMember : IGuardedMember
     /// <summary>Without probes over streams (R16.5) a member that joined over one would not stay.</summary>
     public bool CanDoWithoutDatagrams => Options.Streams && Instance.Config.Syncs;
 
-    public bool HasEverHeardDatagrams => _lastDatagramAt is not null;
+    public bool HearsNoDatagrams => Paths.HearsNoDatagrams;
 
-    public bool HearsNoDatagrams =>
-        _lastDatagramAt is not { } last
-        || Clock.Now - last > SilentPeriods * Options.Config.ProbePeriod.Ticks;
+    public PeerPaths Paths => field ??= new(this);
 
     public void ReceiveDatagram(Moment now, ReadOnlySpan<byte> envelope, NodeIdentity source)
     {
@@ -35,7 +28,7 @@ internal sealed partial class HostedMember : IGuardedMember
             return;
         }
 
-        _lastDatagramAt = now.Ticks;
+        Paths.NoteDatagram();
         var refusal = Open(envelope, source, null);
 
         foreach (var feature in _features)
@@ -67,7 +60,7 @@ internal sealed partial class HostedMember : IGuardedMember
                 or SwimError.Forged
         )
         {
-            _effects.Close(connection);
+            Close(connection);
         }
     }
 
@@ -75,7 +68,14 @@ internal sealed partial class HostedMember : IGuardedMember
     public void StreamFailed(Moment now, NodeIdentity destination)
     {
         SetTime(now);
+        ReportFailedStream(destination);
+    }
+
+    /// <summary>Tells the instance and the features that a frame was not written. No step may be in progress.</summary>
+    public void ReportFailedStream(NodeIdentity destination)
+    {
         Instance.StreamFailed(destination, Runtime);
+        Notice(new Finding.StreamFailed(destination, Paths.RetryAt(destination)));
 
         if (IsActive(destination))
         {
@@ -90,7 +90,53 @@ internal sealed partial class HostedMember : IGuardedMember
     {
         if (!IsStopped)
         {
-            Send(destination, Guard.Wrap(destination, segment.ToPacket(), PacketChannel.Datagram), null);
+            SendDatagram(destination, segment.ToPacket());
+        }
+    }
+
+    public void SendDatagram(NodeIdentity to, ReadOnlySpan<byte> packet) =>
+        Send(to, Guard.Wrap(to, packet, PacketChannel.Datagram), null);
+
+    /// <summary>Sends a packet over the given connection, or else over one that this member opens. Returns false if it has not tried.</summary>
+    public bool SendFrame(
+        NodeIdentity to,
+        ReadOnlySpan<byte> packet,
+        StreamConnection? over,
+        StreamPurpose purpose
+    )
+    {
+        if (IsOutOfReach(to, over) || (over is null && !Paths.TryDial(to, purpose)))
+        {
+            return false;
+        }
+
+        var longPackets = Paths.LongPacketsTo(to);
+
+        if (over is { IsIncoming: true, IsNarrow: false })
+        {
+            Narrow(over, longPackets, packet.Length);
+        }
+
+        var isNarrow =
+            purpose == StreamPurpose.Control
+            || (purpose != StreamPurpose.Trial && longPackets != LongPackets.Pass);
+        _effects.SendFrame(to, Guard.Wrap(to, packet, PacketChannel.Stream), over, new(purpose, isNarrow));
+        return true;
+    }
+
+    public void Close(StreamConnection connection) => _effects.Close(connection);
+
+    /// <summary>R16.11: answers keep their packets short too. After a long answer that is too late, and the asker needs a new connection.</summary>
+    private void Narrow(StreamConnection connection, LongPackets longPackets, int length)
+    {
+        if (!connection.HasLongAnswer)
+        {
+            connection.IsNarrow = longPackets != LongPackets.Pass;
+            connection.HasLongAnswer = length > StreamConnection.NarrowBytes;
+        }
+        else if (longPackets == LongPackets.AreLost)
+        {
+            Close(connection);
         }
     }
 
@@ -139,12 +185,19 @@ internal sealed partial class HostedMember : IGuardedMember
             );
         CountRefusal(error, packet.Length);
 
-        foreach (var feature in error == SwimError.None ? _features : [])
+        if (error != SwimError.None)
+        {
+            return error;
+        }
+
+        Paths.NotePacket(packet, connection);
+
+        foreach (var feature in _features)
         {
             feature.Accepted(packet, ChannelOf(connection));
         }
 
-        return error;
+        return SwimError.None;
     }
 
     public void Send(NodeIdentity destination, ReadOnlySpan<byte> envelope, StreamConnection? connection)
@@ -156,7 +209,7 @@ internal sealed partial class HostedMember : IGuardedMember
 
         if (connection is not null)
         {
-            _effects.SendFrame(destination, envelope, connection, StreamPurpose.Exchange);
+            _effects.SendFrame(destination, envelope, connection, new(StreamPurpose.Exchange));
         }
         else if (!_effects.SendDatagram(destination, envelope))
         {
@@ -206,7 +259,7 @@ internal sealed partial class HostedMember : IGuardedMember
         {
             if (destination == asker)
             {
-                SendFrame(destination, data, connection, StreamPurpose.Exchange);
+                member.SendFrame(destination, data, connection, StreamPurpose.Exchange);
                 return;
             }
 
@@ -215,30 +268,49 @@ internal sealed partial class HostedMember : IGuardedMember
                 return;
             }
 
-            if (
-                announces != Announces.AsDatagrams
-                && SigningCodec.HeaderOf(data)?.Kind == MessageKind.Announce
-            )
+            var carriers = announces switch
             {
-                SendFrame(destination, data, null, StreamPurpose.Announce);
+                Announces.OverStreams => Carriers.Stream,
+                Announces.Both when IsAnnounce(data) => Carriers.Both,
+                _ => member.Paths.CarriersOf(destination, data),
+            };
+
+            if (carriers.HasFlag(Carriers.Stream))
+            {
+                var purpose = IsAnnounce(data) ? StreamPurpose.Announce : StreamPurpose.Copy;
+                member.SendFrame(destination, data, null, purpose);
             }
 
-            if (announces != Announces.OverStreams)
+            if (carriers.HasFlag(Carriers.Datagram))
             {
-                member.Send(destination, member.Guard.Wrap(destination, data, PacketChannel.Datagram), null);
+                member.SendDatagram(destination, data);
             }
         }
 
         public bool TrySendOverStream(NodeIdentity destination, ReadOnlySpan<byte> data, bool isAnswer)
         {
-            if (member.Options.Streams)
+            if (!member.Options.Streams)
             {
-                var isProbe = SigningCodec.HeaderOf(data)?.Kind == MessageKind.Ping;
-                var purpose = isProbe ? StreamPurpose.Probe : StreamPurpose.Exchange;
-                SendFrame(destination, data, isAnswer ? connection : null, purpose);
+                return false;
             }
 
-            return member.Options.Streams;
+            var kind = SigningCodec.HeaderOf(data)?.Kind;
+            var over = isAnswer ? connection : null;
+            var purpose = kind == MessageKind.Ping ? StreamPurpose.Probe : StreamPurpose.Exchange;
+
+            if (
+                member.SendFrame(destination, data, over, purpose)
+                && over is null
+                && kind is MessageKind.SyncDigest or MessageKind.SyncReply or MessageKind.ItemRequest
+            )
+            {
+                member.Paths.NoteRequest(destination);
+            }
+
+            // R16.9: the frame only tries the stream then, and the sync continues by datagrams at once.
+            return !(
+                over is null && kind == MessageKind.SyncDigest && member.Paths.IgnoresDials(destination)
+            );
         }
 
         public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) =>
@@ -248,22 +320,7 @@ internal sealed partial class HostedMember : IGuardedMember
 
         public void Deliver(SharedItem<NodeIdentity> item) => member.Deliver(item);
 
-        private void SendFrame(
-            NodeIdentity to,
-            ReadOnlySpan<byte> data,
-            StreamConnection? over,
-            StreamPurpose purpose
-        )
-        {
-            if (!member.IsOutOfReach(to, over))
-            {
-                member._effects.SendFrame(
-                    to,
-                    member.Guard.Wrap(to, data, PacketChannel.Stream),
-                    over,
-                    purpose
-                );
-            }
-        }
+        private static bool IsAnnounce(ReadOnlySpan<byte> packet) =>
+            SigningCodec.HeaderOf(packet)?.Kind == MessageKind.Announce;
     }
 }

@@ -89,7 +89,14 @@ internal sealed partial class HostedMember
     /// <summary>The first call. The features are told everything in this order.</summary>
     public void Start(IEnumerable<Feature?> features)
     {
-        _features = [new MembershipLog(this), .. features.OfType<Feature>(), Repeats, _lateness];
+        _features =
+        [
+            new MembershipLog(this),
+            .. Paths.Features,
+            .. features.OfType<Feature>(),
+            Repeats,
+            _lateness,
+        ];
         Telemetry.Probed = probe =>
         {
             foreach (var feature in _features)

@@ -6,8 +6,8 @@ internal interface IMemberEffects
     /// <summary>False if the system has no route for the datagram, or forbids it.</summary>
     bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data);
 
-    /// <summary>Sends over the given connection, or else over one that this member opens.</summary>
-    void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamPurpose purpose);
+    /// <summary>Sends over the given connection, or else over one that this member opens, which is narrow or not (R16.11).</summary>
+    void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use);
 
     void Close(StreamConnection connection);
 

@@ -92,6 +92,7 @@ internal sealed class AssembledMember
             options.RecordingPath is null ? null : new NodeRecorder(Member, wire, world.OpenRecording),
             MessengerFeed,
             EndWatch,
+            new PathFeed(Member, world.PostToMessenger),
             ExtensionFeed,
             world.Watcher,
         ]);

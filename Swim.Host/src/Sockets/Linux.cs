@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Host;
 
-/// <summary>What .NET has no call for: the source address of a datagram, and the owner and type of a file.</summary>
+/// <summary>What .NET has no call for: the source address of a datagram, the end of a TCP packet, and the owner and type of a file.</summary>
 internal static unsafe partial class Linux
 {
     /// <summary>The control message IP_PKTINFO or IPV6_PKTINFO with a source address.</summary>
@@ -40,6 +40,20 @@ internal static unsafe partial class Linux
                 0
             );
             return SendMessage(socket.SafeHandle, &header, 0) >= 0;
+        }
+    }
+
+    /// <summary>Writes bytes that TCP does not join with later ones. Returns how many it has written, or -1.</summary>
+    public static int SendRecord(Socket socket, ReadOnlySpan<byte> data)
+    {
+        const int EndOfRecord = 0x80;
+        const int NoSignal = 0x4000;
+
+        fixed (byte* bytes = data)
+        {
+            var part = stackalloc nint[] { (nint)bytes, data.Length };
+            var header = new MessageHeader(0, 0, (nint)part, 1, 0, 0, 0);
+            return (int)SendMessage(socket.SafeHandle, &header, EndOfRecord | NoSignal);
         }
     }
 

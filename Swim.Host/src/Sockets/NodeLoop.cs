@@ -45,7 +45,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         (Packets, Streams) = NodeSockets.Bind(options, telemetry, Listen);
         _alarm = new Alarm(options.TimeProvider);
 
-        StreamTransport Listen(IPEndPoint at) => new(at, settings, telemetry, options.CreateLogger());
+        StreamTransport Listen(IPEndPoint at) => new(at, settings, telemetry);
     }
 
     public UdpTransport Packets { get; }
@@ -81,8 +81,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         if (Streams is not null)
         {
             Streams.Arrived = Wake;
-            Streams.Refused = other =>
-                Post(() => member.Notice(new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, other)));
+            Streams.DialFailed = failure => Post(() => member.Paths.NoteFailure(failure));
             Streams.Screen = new ConnectionScreen(
                 member.Networks,
                 sender => Post(() => member.Notice(new Finding.Outsider(sender, OutsiderRole.Sender)))
@@ -178,12 +177,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         return Packets.Send(to, data);
     }
 
-    public void SendFrame(
-        NodeIdentity to,
-        ReadOnlySpan<byte> data,
-        StreamConnection? over,
-        StreamPurpose purpose
-    ) => Streams!.Send(to, data, over, purpose);
+    public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use) =>
+        Streams!.Send(to, data, over, use);
 
     public void Close(StreamConnection connection) => Streams!.Close(connection);
 

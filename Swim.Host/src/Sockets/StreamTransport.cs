@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
@@ -9,12 +8,8 @@ namespace Swim.Host;
 /// The streams of a node: frames over TCP, at the port number of its UDP socket. One thread serves all connections; any other may
 /// send and take frames. A frame is written, or its destination is reported. No fault of the network throws.
 /// </summary>
-internal sealed class StreamTransport(
-    IPEndPoint endPoint,
-    StreamSettings settings,
-    NodeTelemetry telemetry,
-    ILogger logger
-) : IDisposable
+internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settings, NodeTelemetry telemetry)
+    : IDisposable
 {
     private const int AcceptBatch = 16;
 
@@ -31,7 +26,6 @@ internal sealed class StreamTransport(
 
     // Guards all below, and the connections.
     private readonly Lock _lock = new();
-    private readonly UnreachableMembers _unreachable = new(settings);
     private readonly IncomingLimits _limits = new(settings, telemetry);
     private readonly List<TcpLink> _links = [];
     private TimeSpan _acceptAt;
@@ -41,8 +35,8 @@ internal sealed class StreamTransport(
     /// <summary>Called when frames or failures wait.</summary>
     public Action? Arrived { get; set; }
 
-    /// <summary>Called when the machine of a member refused a connection.</summary>
-    public Action<NodeIdentity>? Refused { get; set; }
+    /// <summary>Called when a connection could not be opened, before its frames are reported.</summary>
+    public Action<DialFailure>? DialFailed { get; set; }
 
     /// <summary>Decides which addresses may connect; null admits all.</summary>
     public ConnectionScreen? Screen { get; set; }
@@ -106,7 +100,7 @@ internal sealed class StreamTransport(
         NodeIdentity destination,
         ReadOnlySpan<byte> data,
         StreamConnection? answer,
-        StreamPurpose purpose = StreamPurpose.Exchange
+        StreamUse use = default
     )
     {
         ArgumentOutOfRangeException.ThrowIfZero(data.Length);
@@ -116,19 +110,22 @@ internal sealed class StreamTransport(
         {
             var inAll = _links.Sum(link => link.Connection.QueuedBytes) + data.Length;
 
-            if ((answer ?? ConnectionTo(destination, purpose)) is not { IsClosed: false } connection)
+            if ((answer ?? ConnectionTo(destination, use)) is { IsClosed: false } connection)
             {
-                Fail(destination);
-                return;
-            }
+                Wake();
 
-            if (inAll > settings.MaxQueuedBytesInAll || !connection.TryQueue(destination, data, Now))
-            {
+                if (inAll <= settings.MaxQueuedBytesInAll && connection.TryQueue(destination, data, Now))
+                {
+                    return;
+                }
+
                 telemetry.StreamRefused(StreamRefusal.SendQueueFull);
-                Fail(destination);
             }
 
-            Wake();
+            if (use is { IsForTrial: false, Purpose: not StreamPurpose.Copy })
+            {
+                Fail(destination);
+            }
         }
     }
 
@@ -294,7 +291,8 @@ internal sealed class StreamTransport(
             else if (_limits.TryMakeRoom(_links, remote.Address, End) && !_isCutOff)
             {
                 var connection = new StreamConnection(settings, isIncoming: true, Now);
-                _links.Add(new TcpLink(connection, remote, telemetry) { Socket = socket, IsIncoming = true });
+                connection.IsNarrow = NarrowSockets.IsNarrow(socket);
+                _links.Add(new TcpLink(connection, remote, telemetry) { Socket = socket });
                 socket = null;
             }
 
@@ -313,63 +311,54 @@ internal sealed class StreamTransport(
     }
 
     /// <summary>The connection that this member opened to another, or opens now; null if there can be none.</summary>
-    private StreamConnection? ConnectionTo(NodeIdentity member, StreamPurpose purpose)
+    private StreamConnection? ConnectionTo(NodeIdentity member, StreamUse use)
     {
         var remote = member.EndPoint;
         var outgoing = _links.FindAll(link => link is { IsIncoming: false, Connection.IsClosed: false });
-        var open = outgoing.Find(link => link.Remote.Equals(remote));
+        var open = use.IsForTrial ? null : outgoing.Find(link => link.Serves(remote, use.IsNarrow));
 
-        if (open is null && outgoing.Count >= settings.MaxOutgoing)
+        // In a large cluster without datagrams, gossip would otherwise take the connections that probes need.
+        var most = use.Purpose == StreamPurpose.Copy ? settings.MaxOutgoing / 2 : settings.MaxOutgoing;
+
+        if (open is null && outgoing.Count >= most)
         {
             telemetry.StreamRefused(StreamRefusal.SendQueueFull);
         }
-        else if (open is null && !_isCutOff && !IsGivenUp())
+        else if (open is null && !_isCutOff)
         {
-            open = new TcpLink(new StreamConnection(settings, isIncoming: false, Now), remote, telemetry);
-            open.ConnectBy = Now + settings.ConnectTimeout;
+            var connection = new StreamConnection(settings, isIncoming: false, Now)
+            {
+                IsForTrial = use.IsForTrial,
+                IsNarrow = use.IsNarrow,
+            };
+            open = new TcpLink(connection, remote, telemetry) { ConnectBy = Now + settings.ConnectTimeout };
             _links.Add(open);
         }
 
-        open?.Expected ??= purpose == StreamPurpose.Announce ? null : member;
+        open?.Expect(member, use.Purpose);
         return open?.Connection;
-
-        bool IsGivenUp() => purpose == StreamPurpose.Exchange && _unreachable.Contains(member);
     }
 
     private void End(TcpLink link)
     {
-        var (error, advice) = (link.ConnectError, "If it is up, do firewalls let TCP through to its port?");
-
         if (link.Connection.Refusal is { } refusal)
         {
             telemetry.StreamRefused(refusal);
         }
-        else if (error == SocketError.ConnectionRefused)
-        {
-            advice = "Its process has ended, or a proxy or a firewall refuses the connection.";
-            Refused?.Invoke(NodeIdentity.Unknown(link.Remote));
-        }
 
-        // A member that resets a connection has too many, and can be reached. So can one for which this process had no handle (R20.15).
-        // Another is logged as seldom as it is tried.
-        if (
-            error
-                is not (SocketError.Success or SocketError.ConnectionReset or SocketError.TooManyOpenSockets)
-            && link.Expected is { } member
-            && _unreachable.Add(member)
-        )
+        if (link.FailureWithin(settings.ConnectTimeout) is { } failure)
         {
-            var reason =
-                error == SocketError.TimedOut
-                    ? $"no answer within {settings.ConnectTimeout.TotalSeconds} s"
-                    : new SocketException((int)error).Message;
-            Log.Unreachable(logger, member, reason, advice);
+            DialFailed?.Invoke(failure);
         }
 
         var unsent = link.Connection.Release();
         link.Socket?.Dispose();
         _links.Remove(link);
-        unsent.ToList().ForEach(Fail);
+
+        if (!link.Connection.IsForTrial)
+        {
+            unsent.ToList().ForEach(Fail);
+        }
     }
 
     private void Fail(NodeIdentity destination)

@@ -7,6 +7,8 @@ namespace Swim.Host;
 internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, NodeTelemetry telemetry)
 {
     private bool _hasRead;
+    private SocketError _connectError;
+    private (NodeIdentity Member, StreamPurpose Purpose)? _expected;
 
     public StreamConnection Connection => connection;
 
@@ -14,7 +16,7 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
 
     public Socket? Socket { get; set; }
 
-    public bool IsIncoming { get; init; }
+    public bool IsIncoming => connection.IsIncoming;
 
     /// <summary>Whether no frame has arrived, and no byte waits to be read.</summary>
     public bool IsSilent => !_hasRead && Socket?.Available == 0;
@@ -22,11 +24,38 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
     /// <summary>When the time to connect is over; null once it is connected.</summary>
     public TimeSpan? ConnectBy { get; set; }
 
-    /// <summary>Why it could not be connected.</summary>
-    public SocketError ConnectError { get; private set; }
+    /// <summary>Whether this outgoing link takes the frames for that address.</summary>
+    public bool Serves(IPEndPoint address, bool isNarrow) =>
+        remote.Equals(address) && !connection.IsForTrial && connection.IsNarrow == isNarrow;
 
-    /// <summary>The member that is unreachable if it cannot be connected; none if only Announces wait for it.</summary>
-    public NodeIdentity? Expected { get; set; }
+    /// <summary>Notes what a frame is for, in case the link cannot be connected.</summary>
+    public void Expect(NodeIdentity member, StreamPurpose purpose) =>
+        _expected = _expected?.Purpose <= purpose ? _expected : (member, purpose);
+
+    /// <summary>
+    /// Why it could not be connected; null if that says nothing about the path. A member that resets a connection has too many, and can be
+    /// reached. So can one for which this process had no handle (R20.15).
+    /// </summary>
+    public DialFailure? FailureWithin(TimeSpan timeout)
+    {
+        if (
+            _connectError
+                is SocketError.Success
+                    or SocketError.ConnectionReset
+                    or SocketError.TooManyOpenSockets
+            || connection.IsForTrial
+            || _expected is not var (member, purpose)
+        )
+        {
+            return null;
+        }
+
+        var reason =
+            _connectError == SocketError.TimedOut
+                ? $"no answer within {timeout.TotalSeconds} s"
+                : new SocketException((int)_connectError).Message;
+        return new(member, purpose, _connectError == SocketError.ConnectionRefused, reason);
+    }
 
     /// <summary>Begins to connect, from the address at which this member listens, or looks whether that has ended.</summary>
     public void Connect(IPAddress from, bool isReady, TimeSpan now)
@@ -45,29 +74,34 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
                     Socket.Bind(new IPEndPoint(from, 0));
                 }
 
+                if (connection.IsNarrow)
+                {
+                    NarrowSockets.Narrow(Socket);
+                }
+
                 Socket.Connect(remote);
             }
             else if (isReady)
             {
                 ConnectBy = null;
-                ConnectError = (SocketError)
+                _connectError = (SocketError)
                     Socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
             }
             else if (now >= ConnectBy)
             {
-                ConnectError = SocketError.TimedOut;
+                _connectError = SocketError.TimedOut;
             }
         }
         catch (SocketException exception)
         {
-            ConnectError = exception.SocketErrorCode;
+            _connectError = exception.SocketErrorCode;
         }
 
-        if (ConnectError is SocketError.WouldBlock or SocketError.InProgress)
+        if (_connectError is SocketError.WouldBlock or SocketError.InProgress)
         {
-            ConnectError = SocketError.Success;
+            _connectError = SocketError.Success;
         }
-        else if (ConnectError != SocketError.Success)
+        else if (_connectError != SocketError.Success)
         {
             connection.Close();
         }
@@ -78,7 +112,7 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
         while (
             !connection.IsClosed
             && connection.QueuedBytes > 0
-            && Socket!.Send(connection.Unwritten, SocketFlags.None, out var error) is var count
+            && Send(connection.Unwritten, out var error) is var count
             && Moved(count, error, isSent: true)
         )
         {
@@ -122,6 +156,11 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
         connection.Close();
         return true;
     }
+
+    private int Send(ReadOnlySpan<byte> bytes, out SocketError error) =>
+        connection.IsNarrow
+            ? NarrowSockets.SendPacket(Socket!, bytes, out error)
+            : Socket!.Send(bytes, SocketFlags.None, out error);
 
     private bool Moved(int count, SocketError error, bool isSent)
     {

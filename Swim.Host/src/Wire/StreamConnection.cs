@@ -9,6 +9,10 @@ namespace Swim.Host;
 internal sealed class StreamConnection(StreamSettings settings, bool isIncoming, TimeSpan openedAt)
 {
     public const int PrefixSize = sizeof(int);
+
+    /// <summary>The most bytes that a narrow connection puts into a packet. With their headers they pass every network that carries IPv6.</summary>
+    public const int NarrowBytes = 1000;
+
     private const int FirstBufferSize = 4096;
 
     private readonly Queue<(NodeIdentity Destination, byte[] Buffer, int Size)> _unsent = [];
@@ -23,6 +27,17 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
     private TimeSpan? _readingSince;
     private TimeSpan? _writingSince;
     private TimeSpan _idleSince = openedAt;
+
+    public bool IsIncoming => isIncoming;
+
+    /// <summary>Whether it serves one trial of long packets, and no other frames (R16.11).</summary>
+    public bool IsForTrial { get; init; }
+
+    /// <summary>Whether its bytes are written in short packets (R16.11).</summary>
+    public bool IsNarrow { get; set; }
+
+    /// <summary>Whether the member has sent an answer over it that may have taken a long packet.</summary>
+    public bool HasLongAnswer { get; set; }
 
     public bool IsClosed { get; private set; }
 

@@ -1,14 +1,41 @@
 namespace Swim.Host;
 
-/// <summary>What a frame is for, which decides what follows if its destination cannot be connected to (R16.8).</summary>
+/// <summary>
+/// What a frame is for, which decides what follows if its destination cannot be connected to (R16.9). A connection that several frames wait
+/// for has the first of their purposes in this order.
+/// </summary>
 internal enum StreamPurpose
 {
-    /// <summary>A sync or shared items. After a failure such frames fail at once for a while.</summary>
+    /// <summary>A sync or shared items. After a failure such frames fail at once for a moment.</summary>
     Exchange,
 
     /// <summary>A probe. It is always tried, as it may have no other way.</summary>
     Probe,
 
+    /// <summary>A packet that usually is a datagram (R16.8). It may be lost like one, so its failure is not logged.</summary>
+    Copy,
+
     /// <summary>An Announce. It is always tried, and a failure is not logged, as no member may run there.</summary>
     Announce,
+
+    /// <summary>The long Ping of a trial (R16.11). It gets a connection of its own, and nothing follows from its failure.</summary>
+    Trial,
+
+    /// <summary>A short Ping of a trial, to which the same applies. Its connection is narrow.</summary>
+    Control,
+}
+
+/// <summary>A stream that could not be connected.</summary>
+/// <param name="Member">The member that its frames were for.</param>
+/// <param name="Purpose">What they were for.</param>
+/// <param name="IsRefusal">Whether the member's machine has refused it.</param>
+/// <param name="Reason">The error, for the log.</param>
+internal sealed record DialFailure(NodeIdentity Member, StreamPurpose Purpose, bool IsRefusal, string Reason);
+
+/// <summary>Chooses among the connections that a member opens.</summary>
+/// <param name="Purpose">What the frame is for.</param>
+/// <param name="IsNarrow">Whether the connection must keep its packets short (R16.11).</param>
+internal readonly record struct StreamUse(StreamPurpose Purpose, bool IsNarrow = false)
+{
+    public bool IsForTrial => Purpose is StreamPurpose.Trial or StreamPurpose.Control;
 }

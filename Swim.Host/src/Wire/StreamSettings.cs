@@ -29,9 +29,6 @@ internal sealed record StreamSettings
     /// <summary>The failures that may wait for the loop; further ones are lost.</summary>
     public int MaxFailures { get; init; } = 1024;
 
-    /// <summary>The unreachable members that are remembered. Beyond that the earliest is forgotten.</summary>
-    public int MaxUnreachable { get; init; } = 1024;
-
     /// <summary>The time for a whole frame to arrive, from its first byte.</summary>
     public TimeSpan FrameTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -50,9 +47,6 @@ internal sealed record StreamSettings
     /// just closed.
     /// </summary>
     public TimeSpan OutgoingIdleTimeout { get; init; } = TimeSpan.FromSeconds(20);
-
-    /// <summary>How long a member that could not be connected to is tried by probes and Announces only.</summary>
-    public TimeSpan UnreachableTime { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>The clock of all these times.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;

@@ -227,15 +227,10 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data) =>
         Transport.SendDatagram(to, data.ToArray());
 
-    public void SendFrame(
-        NodeIdentity to,
-        ReadOnlySpan<byte> data,
-        StreamConnection? over,
-        StreamPurpose purpose
-    )
+    public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use)
     {
-        Keep(Frames, purpose);
-        Transport.SendFrame(to, data.ToArray(), over);
+        Keep(Frames, use.Purpose);
+        Transport.SendFrame(to, data.ToArray(), over, use);
     }
 
     public void Close(StreamConnection connection) => Transport.Close(connection);

@@ -21,17 +21,24 @@ internal sealed class VirtualStream
     private long _arrivesAt;
 
     /// <summary>Opens a connection, and gives the direction from the process that opens it.</summary>
-    public VirtualStream(VirtualProcess sender, VirtualProcess receiver)
+    public VirtualStream(VirtualProcess sender, VirtualProcess receiver, StreamUse use)
     {
         _sender = sender;
-        Connection = new StreamConnection(Limits, isIncoming: false, default);
+        Connection = new StreamConnection(Limits, isIncoming: false, default)
+        {
+            IsForTrial = use.IsForTrial,
+            IsNarrow = use.IsNarrow,
+        };
         Back = new VirtualStream(receiver, this);
     }
 
     private VirtualStream(VirtualProcess sender, VirtualStream opened)
     {
         (_sender, _isAnswering, Back) = (sender, true, opened);
-        Connection = new StreamConnection(Limits, isIncoming: true, default);
+        Connection = new StreamConnection(Limits, isIncoming: true, default)
+        {
+            IsNarrow = opened.Connection.IsNarrow,
+        };
     }
 
     /// <summary>The sender's end.</summary>
@@ -85,7 +92,8 @@ internal sealed class VirtualStream
     }
 
     private bool Fits(Frame frame) =>
-        Cluster.Fits(frame.Bytes.Length + StreamConnection.PrefixSize + VirtualLink.SegmentHeaders);
+        Connection.IsNarrow
+        || Cluster.Fits(frame.Bytes.Length + StreamConnection.PrefixSize + VirtualLink.SegmentHeaders);
 
     private void CarryNext()
     {
@@ -145,7 +153,9 @@ internal sealed class VirtualStream
     {
         Close();
 
-        foreach (var to in DropUnwritten().Select(frame => frame.To).Distinct())
+        foreach (
+            var to in DropUnwritten().Where(_ => !Connection.IsForTrial).Select(frame => frame.To).Distinct()
+        )
         {
             _sender.Transport.Fail(to, seconds: 0);
         }

@@ -6,7 +6,8 @@ namespace Swim.FaultSimulation;
 internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess process)
 {
     private readonly Dictionary<StreamConnection, VirtualStream> _streams = [];
-    private readonly Dictionary<VirtualProcess, VirtualStream> _opened = [];
+    private readonly Dictionary<(VirtualProcess Peer, bool IsNarrow), VirtualStream> _opened = [];
+    private readonly Dictionary<IPEndPoint, DialFailure> _failing = [];
     private readonly List<PortCheck> _checks = [];
 
     /// <summary>What it has sent, with the headers of one packet for each datagram and each frame.</summary>
@@ -39,7 +40,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         return Machine.HasRoute;
     }
 
-    public void SendFrame(NodeIdentity to, byte[] bytes, StreamConnection? over)
+    public void SendFrame(NodeIdentity to, byte[] bytes, StreamConnection? over, StreamUse use)
     {
         var receiver = over is null
             ? Machine.MachinesAt(to.EndPoint).FirstOrDefault()
@@ -51,26 +52,30 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
 
         if (delay.IsValueNone || !Network.HasStreams || over is { IsClosed: true })
         {
-            Fail(to, seconds: 2);
+            var isDial = over is null && !process.LacksDescriptors;
+            Fail(
+                to,
+                use,
+                seconds: 2,
+                isDial ? new(to, use.Purpose, IsRefusal: false, "no answer within 2 s") : null
+            );
         }
         else if (
             receiver is not { IsRunning: true, Options.Streams: true, RejectsTcp: false }
             || Machine.RejectsTcp
         )
         {
-            var refusal = new Host.Finding.SocketFault(EvidenceKind.OwnConnectionRefused, to);
-            cluster.After(0.001, () => process.Call(_ => Member.Notice(refusal)));
-            Fail(to, seconds: 0.001);
+            Fail(to, use, seconds: 0.001, new(to, use.Purpose, IsRefusal: true, "Connection refused"));
         }
         else
         {
             BytesSent += bytes.Length + VirtualLink.SegmentHeaders;
-            var stream = over is null ? StreamTo(receiver.Process) : _streams[over];
+            var stream = over is null ? StreamTo(receiver.Process, use) : _streams[over];
 
             if (!stream.TrySend(to, bytes, delay.Value))
             {
                 Member.Telemetry.StreamRefused(StreamRefusal.SendQueueFull);
-                Fail(to, seconds: 0);
+                Fail(to, use, seconds: 0, dial: null);
             }
         }
     }
@@ -170,6 +175,36 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
+    /// <summary>The frames for one address wait for the same dial, which fails once.</summary>
+    private void Fail(NodeIdentity to, StreamUse use, double seconds, DialFailure? dial)
+    {
+        if (use.IsForTrial)
+        {
+            return;
+        }
+
+        if (dial is not null && _failing.GetValueOrDefault(to.EndPoint) is var pending)
+        {
+            _failing[to.EndPoint] =
+                pending?.Purpose <= dial.Purpose && pending.IsRefusal == dial.IsRefusal ? pending : dial;
+
+            if (pending?.IsRefusal != dial.IsRefusal)
+            {
+                cluster.After(seconds, () => process.Call(now => Member.Request(now, Report)));
+            }
+        }
+
+        Fail(to, seconds);
+
+        void Report()
+        {
+            if (_failing.Remove(to.EndPoint, out var failure))
+            {
+                Member.Paths.NoteFailure(failure);
+            }
+        }
+    }
+
     private bool RejectsUdp(VirtualMachine other) =>
         Machine.RejectsUdp || other.RejectsUdp || other.ForwardsOnlyTcp;
 
@@ -183,16 +218,20 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             && (process.LacksDescriptors || other is { IsRunning: true, Process.LacksDescriptors: true })
         );
 
-    private VirtualStream StreamTo(VirtualProcess peer)
+    private VirtualStream StreamTo(VirtualProcess peer, StreamUse use)
     {
-        if (_opened.GetValueOrDefault(peer) is not { Connection.IsClosed: false } stream)
+        if (
+            !use.IsForTrial
+            && _opened.GetValueOrDefault((peer, use.IsNarrow)) is { Connection.IsClosed: false } open
+        )
         {
-            _opened[peer] = stream = new VirtualStream(process, peer);
-            _streams[stream.Connection] = stream;
-            peer.Transport._streams[stream.Back.Connection] = stream.Back;
+            return open;
         }
 
-        return stream;
+        var stream = new VirtualStream(process, peer, use);
+        _streams[stream.Connection] = stream;
+        peer.Transport._streams[stream.Back.Connection] = stream.Back;
+        return use.IsForTrial ? stream : _opened[(peer, use.IsNarrow)] = stream;
     }
 
     private sealed record PortCheck(HashSet<IPEndPoint> Waiting, Action<object> Ended);

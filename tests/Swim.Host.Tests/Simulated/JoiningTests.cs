@@ -169,7 +169,7 @@ public sealed class JoiningTests
         _cluster.Within(0.05, () => last.Sees(all));
         _cluster.Run(90);
         Assert.Equal((true, 0), (_cluster.IsWhole, last.Logged(TestLog.MemberDown)));
-        Assert.Contains(StreamPurpose.Probe, last.Process.Frames);
+        Assert.Contains(StreamPurpose.Copy, last.Process.Frames);
         _cluster.Split(all[index]);
         _cluster.Within(400, () => all[index].Sees() && !last.Member.IsActive(all[index].Identity));
         _cluster.Network.Heal();
@@ -246,7 +246,7 @@ public sealed class JoiningTests
     {
         var all = _cluster.Form(4, Defaults with { SeedRefreshPeriod = null });
         _cluster.BlocksDatagrams = true;
-        Assert.InRange(_cluster.Within(10, () => all[0].Member.HearsNoDatagrams), 7, 9);
+        Assert.InRange(_cluster.Within(10, () => all[0].Member.Paths.HearsNoDatagrams), 7, 9);
         _cluster.Split(all[2..]);
         _cluster.Within(400, () => all.All(one => one.Member.Snapshot.Members.Count == 1));
         _cluster.Network.Heal();

@@ -3,25 +3,63 @@ namespace Swim.Host.Tests.Streams;
 /// <summary>A frame is written, or its destination is reported.</summary>
 public sealed class FailureTests
 {
-    private const int Unreachable = 50;
-
     [Fact]
-    public async Task An_announce_that_fails_blames_no_member_and_a_probe_is_always_tried()
+    public async Task A_refused_connection_is_reported_with_its_purpose_and_the_next_frame_tries_again()
     {
         await using var sender = new TestStreams();
         var late = new RawListener();
         late.Dispose();
 
-        foreach (var purpose in new[] { StreamPurpose.Announce, StreamPurpose.Probe })
+        foreach (var purpose in new[] { StreamPurpose.Announce, StreamPurpose.Exchange })
         {
-            Assert.Empty(sender.Log.Entries(Unreachable));
-            sender.Transport.Send(late.Identity, [1], null, purpose);
-            await sender.FailureAsync();
+            sender.Transport.Send(late.Identity, [1], null, new(purpose));
+            Assert.Equal(late.Identity, await sender.FailureAsync());
+            Assert.True(sender.FailedDials.TryDequeue(out var failure));
+            Assert.Equal(
+                (late.Identity, purpose, true),
+                (failure.Member, failure.Purpose, failure.IsRefusal)
+            );
         }
 
         using var listener = new RawListener(late.EndPoint.Port);
-        sender.Transport.Send(late.Identity, [1], null, StreamPurpose.Probe);
+        sender.Transport.Send(late.Identity, [3], answer: null);
         using var accepted = await listener.AcceptAsync();
+        Assert.Equal([0, 0, 0, 1, 3], await accepted.ReadAsync(5));
+    }
+
+    [Fact]
+    public async Task Copies_leave_half_of_the_connections_to_probes()
+    {
+        await using var sender = new TestStreams(new() { MaxOutgoing = 2 });
+        using RawListener first = new(),
+            second = new();
+        sender.Transport.Send(first.Identity, [1], null, new(StreamPurpose.Copy));
+        sender.Transport.Send(second.Identity, [2], null, new(StreamPurpose.Copy));
+        sender.Transport.Send(second.Identity, [3], null, new(StreamPurpose.Probe));
+
+        using var accepted = await second.AcceptAsync();
+        Assert.Equal([0, 0, 0, 1, 3], await accepted.ReadAsync(5));
+        Assert.False(sender.Transport.TryTakeFailure(out _));
+    }
+
+    [Fact]
+    public async Task A_narrow_connection_is_one_of_its_own_that_both_ends_know_and_carries_long_frames()
+    {
+        Needs.Linux("a limit on the segments of TCP");
+        await using var sender = new TestStreams();
+        await using var receiver = new TestStreams();
+        var bytes = new byte[200_000];
+        Random.Shared.NextBytes(bytes);
+
+        foreach (var isNarrow in new[] { false, true })
+        {
+            sender.Transport.Send(receiver.Identity, bytes, null, new(StreamPurpose.Exchange, isNarrow));
+            var frame = await receiver.TakeAsync();
+            Assert.Equal(isNarrow, frame.Connection.IsNarrow);
+            receiver.Transport.Send(sender.Identity, frame.Data, frame.Connection);
+            frame.Return();
+            Assert.Equal(bytes, await sender.ReceiveAsync());
+        }
     }
 
     [Fact]
@@ -33,52 +71,6 @@ public sealed class FailureTests
         sender.Transport.Send(first.Identity, [1], null);
         sender.Transport.Send(second.Identity, [1], null);
         Assert.Equal(second.Identity, await sender.FailureAsync());
-    }
-
-    [Fact]
-    public async Task A_member_that_cannot_be_reached_is_tried_once_a_minute_and_logged_as_often()
-    {
-        var clock = new FakeTimeProvider();
-        await using var sender = new TestStreams(new() { Clock = clock });
-        var blocked = new RawListener();
-        blocked.Dispose();
-        sender.Transport.Send(blocked.Identity, [1], answer: null);
-        Assert.Equal(blocked.Identity, await sender.FailureAsync());
-        Assert.Contains(blocked.Identity.ToString(), Assert.Single(sender.Log.Entries(Unreachable)).Message);
-
-        using var listener = new RawListener(blocked.EndPoint.Port);
-        clock.Advance(TimeSpan.FromSeconds(59));
-
-        for (var time = 0; time < 3; time++)
-        {
-            sender.Transport.Send(blocked.Identity, [2], answer: null);
-            Assert.True(sender.Transport.TryTakeFailure(out var destination), "it is not reported at once");
-            Assert.Equal(blocked.Identity, destination);
-        }
-
-        Assert.Equal(0, sender.Transport.OpenConnections);
-        Assert.False(listener.HasPending);
-        Assert.Single(sender.Log.Entries(Unreachable));
-
-        clock.Advance(TimeSpan.FromSeconds(1));
-        sender.Transport.Send(blocked.Identity, [3], answer: null);
-        using var accepted = await listener.AcceptAsync();
-        Assert.Equal([0, 0, 0, 1, 3], await accepted.ReadAsync(5));
-    }
-
-    [Fact]
-    public async Task A_member_that_restarted_is_tried_at_once()
-    {
-        await using var sender = new TestStreams();
-        var crashed = new RawListener();
-        crashed.Dispose();
-        sender.Transport.Send(crashed.Identity, [1], answer: null);
-        Assert.Equal(crashed.Identity, await sender.FailureAsync());
-
-        using var restarted = new RawListener(crashed.EndPoint.Port);
-        Assert.NotEqual(crashed.Identity, restarted.Identity);
-        sender.Transport.Send(restarted.Identity, [1], answer: null);
-        using var accepted = await restarted.AcceptAsync();
     }
 
     [Fact]
@@ -94,7 +86,7 @@ public sealed class FailureTests
             await sender.OpenAsync(0);
         }
 
-        Assert.Empty(sender.Log.Entries(Unreachable));
+        Assert.Empty(sender.FailedDials);
     }
 
     /// <summary>A firewall that drops TCP, as a listener whose backlog is full.</summary>
@@ -110,29 +102,7 @@ public sealed class FailureTests
         Assert.Equal(silent.Identity, await sender.FailureAsync());
         await sender.OpenAsync(0);
         Assert.False(sender.Transport.TryTakeFailure(out _), "two frames of one attempt are one failure");
-        Assert.Contains("no answer within 0.2 s", Assert.Single(sender.Log.Entries(Unreachable)).Message);
-    }
-
-    [Fact]
-    public async Task Only_so_many_unreachable_members_are_remembered()
-    {
-        await using var sender = new TestStreams(new() { MaxUnreachable = 2 });
-        var blocked = Enumerable.Range(0, 3).Select(_ => new RawListener()).ToArray();
-
-        foreach (var member in blocked)
-        {
-            member.Dispose();
-            sender.Transport.Send(member.Identity, [1], answer: null);
-            Assert.Equal(member.Identity, await sender.FailureAsync());
-        }
-
-        await sender.OpenAsync(0);
-        using var first = new RawListener(blocked[0].EndPoint.Port);
-        using var last = new RawListener(blocked[2].EndPoint.Port);
-        sender.Transport.Send(blocked[2].Identity, [1], answer: null);
-        Assert.Equal(0, sender.Transport.OpenConnections);
-        sender.Transport.Send(blocked[0].Identity, [1], answer: null);
-        using var accepted = await first.AcceptAsync();
+        Assert.Equal("no answer within 0.2 s", Assert.Single(sender.FailedDials).Reason);
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class NodeStreamTests : NodeTests
                     }
                 }
 
-                return new StreamTransport(endPoint, new StreamSettings(), telemetry, new TestLog());
+                return new StreamTransport(endPoint, new StreamSettings(), telemetry);
             }
         );
 

@@ -48,7 +48,8 @@ public sealed class StreamWaitTests
         var refused = new TaskCompletionSource<NodeIdentity>(
             TaskCreationOptions.RunContinuationsAsynchronously
         );
-        sender.Transport.Refused = member => refused.TrySetResult(member);
+        sender.Transport.DialFailed = failure =>
+            refused.TrySetResult(failure.IsRefusal ? failure.Member : default);
         var ended = new RawListener();
         ended.Dispose();
 

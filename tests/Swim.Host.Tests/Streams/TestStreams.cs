@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Swim.Host.Tests.Streams;
 
 /// <summary>The streams of one member, without the member. When it is disposed, all buffers must be returned.</summary>
@@ -28,7 +30,7 @@ internal sealed class TestStreams : IAsyncDisposable
                 BindEndPoint = bind,
             },
             _telemetry,
-            endPoint => new StreamTransport(endPoint, settings with { Buffers = Buffers }, _telemetry, Log)
+            endPoint => new StreamTransport(endPoint, settings with { Buffers = Buffers }, _telemetry)
             {
                 Select = select ?? Socket.Select,
             }
@@ -40,6 +42,7 @@ internal sealed class TestStreams : IAsyncDisposable
         var reached = SwimNodeOptions.IsAny(EndPoint.Address) ? IPAddress.Loopback : EndPoint.Address;
         Identity = NodeIdentity.Create(new IPEndPoint(reached, EndPoint.Port));
         Transport.Arrived = () => _arrived.Release();
+        Transport.DialFailed = FailedDials.Enqueue;
         _running = Task.Factory.StartNew(Transport.Run, TaskCreationOptions.LongRunning);
     }
 
@@ -49,7 +52,7 @@ internal sealed class TestStreams : IAsyncDisposable
 
     public NodeIdentity Identity { get; }
 
-    public TestLog Log { get; } = new();
+    public ConcurrentQueue<DialFailure> FailedDials { get; } = [];
 
     public CountingPool Buffers { get; } = new();
 

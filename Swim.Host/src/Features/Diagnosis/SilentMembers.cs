@@ -36,22 +36,21 @@ internal sealed class SilentMembers(HostedMember member) : Feature
     /// </summary>
     public void CheckPort(NodeIdentity process)
     {
-        // Where datagrams never get through, the port of a running member may be reported as closed.
         if (
             _all.GetValueOrDefault(process) is not { IsPortClosed: false } silence
             || member.Clock.Now < _nextChecks.GetValueOrDefault(process)
-            || !member.HasEverHeardDatagrams
+            || !member.Paths.TrustsClosedPort(process, wasConnected: false)
         )
         {
             return;
         }
 
         _nextChecks[process] = member.Clock.After(CheckPause);
-        member.Begin(new CheckPortsClosed([process.EndPoint], member.Options.BindEndPoint.Address), Checked);
+        member.Paths.CheckPort(process, Checked);
 
-        void Checked(bool isClosed, Exception? fault)
+        void Checked(PortVerdict port)
         {
-            if (isClosed && _all.GetValueOrDefault(process) == silence)
+            if (port == PortVerdict.Closed && _all.GetValueOrDefault(process) == silence)
             {
                 _all = _all.SetItem(process, silence with { IsPortClosed = true });
                 member.Notice(new Finding.SilentPortClosed());

@@ -10,12 +10,13 @@ internal sealed class TcpHints(HostedMember member, HintBoard board) : Feature
 
     private bool IsOwnFault => _blocked.Count > 1 && 2 * _blocked.Count > member.Snapshot.Members.Count;
 
-    /// <summary>The messenger still reaches a member only by datagram (R20.14), or has a TCP connection to it again.</summary>
-    public void Note(NodeIdentity other, bool isBlocked)
+    /// <summary>Takes what the messenger has seen of TCP to a member (R20.14), and passes it on to the owner of the paths.</summary>
+    public void Note(NodeIdentity other, TcpSign sign)
     {
         var address = NodeIdentity.Unknown(other.EndPoint);
+        member.Paths.NoteChannel(other, sign);
 
-        if (!isBlocked)
+        if (sign != TcpSign.Blocked)
         {
             Forget(address);
             return;

@@ -29,7 +29,7 @@ internal sealed class SilentSeeds(HostedMember member) : Feature
 
     public override void Tick()
     {
-        if (!member.IsDefunct && (member.HearsNoDatagrams || !_seeds.Any(member.IsActive)))
+        if (!member.IsDefunct && (member.Paths.HearsNoDatagrams || !_seeds.Any(member.IsActive)))
         {
             _silent.FindAll(seed => !member.IsActive(seed)).ForEach(member.AnnounceOverStream);
         }

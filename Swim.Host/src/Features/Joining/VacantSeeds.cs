@@ -78,9 +78,9 @@ internal sealed class VacantSeeds : Feature
             return;
         }
 
-        _member.Begin(new CheckPortsClosed([.. seeds.Select(seed => seed.EndPoint)]), Checked);
+        _member.Paths.CheckVacant(seeds, Checked);
 
-        void Checked(bool areClosed, Exception? fault)
+        void Checked(bool areClosed)
         {
             // A provider may have named another seed meanwhile.
             if (areClosed && IsChecking && !IsAnySeedRunning && _seeds?.All(seeds.Contains) == true)

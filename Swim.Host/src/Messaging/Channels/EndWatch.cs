@@ -54,8 +54,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     {
         var inquiry = InquiryInto(closure);
 
-        // Where datagrams never get through, the port of a running member may be reported as closed.
-        if (member.HearsNoDatagrams)
+        if (!member.Paths.TrustsClosedPort(closure.Process, wasConnected: true))
         {
             Tell(inquiry);
             return;
@@ -175,14 +174,10 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     private void Check(Inquiry inquiry, int attempts = 2)
     {
         var hadContact = !_lackingContact.Contains(inquiry);
-        var check = new CheckPortsClosed(
-            [inquiry.Closure.Process.EndPoint],
-            member.Options.BindEndPoint.Address
-        );
         inquiry.WasChecked = true;
-        member.Begin(check, Checked);
+        member.Paths.CheckPort(inquiry.Closure.Process, Checked);
 
-        void Checked(bool isClosed, Exception? fault)
+        void Checked(PortVerdict port)
         {
             // There was contact with a third member during this check, and so a later check has begun.
             if (
@@ -196,14 +191,14 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
             }
 
             // This machine's own firewall has stopped the datagram, and may well reject those of the others too.
-            if (fault is UnauthorizedAccessException && inquiry.Fate is Fate.Unknown or Fate.Rejected)
+            if (port == PortVerdict.Forbidden && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
                 inquiry.Fate = Fate.Rejected;
                 Tell(inquiry);
                 return;
             }
 
-            if (isClosed && inquiry.Fate is Fate.Unknown or Fate.Rejected)
+            if (port == PortVerdict.Closed && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
                 inquiry.Fate = hadContact ? Fate.Ended : Fate.Rejected;
             }

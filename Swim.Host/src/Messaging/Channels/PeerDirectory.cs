@@ -18,6 +18,9 @@ internal sealed class Peer(NodeIdentity identity)
     /// <summary>Whether an offer of it has said that it understands segments (R20.14).</summary>
     public bool TakesDatagrams { get; set; }
 
+    /// <summary>Whether datagrams are better than TCP, because the path to it loses long packets (R16.11).</summary>
+    public bool AvoidsTcp { get; set; }
+
     /// <summary>The handshakes with it that have begun and run out of time, since the last quick one.</summary>
     public int SlowHandshakes { get; set; }
 

@@ -21,8 +21,8 @@ internal interface IMessengerEffects
     /// <summary>Has the member find out whether a process has ended. The verdict comes in <see cref="EndEvidence.Examined"/>.</summary>
     void Examine(Closure closure);
 
-    /// <summary>Tells the member that TCP to another one is still blocked, or passes again, so that it gives or ends a hint.</summary>
-    void NoteTcp(NodeIdentity to, bool isBlocked);
+    /// <summary>Tells the member what a channel has seen of TCP to another one.</summary>
+    void NoteTcp(NodeIdentity to, TcpSign sign);
 
     /// <summary>Has the member send a segment in a datagram.</summary>
     void SendSegment(NodeIdentity to, ChannelSegment segment);
@@ -86,6 +86,9 @@ internal sealed class ChannelConnection(bool isOwn, long createdAt)
     public Queue<byte[]> Handshake { get; } = [];
 
     public long HeardAt { get; set; } = createdAt;
+
+    /// <summary>The oldest unacknowledged record at the last heartbeat, and for how many heartbeats it has been that.</summary>
+    public (long Record, int Heartbeats) Oldest { get; set; }
 
     /// <summary>Whether this end has sent a heartbeat with an echo since its own was last due.</summary>
     public bool HasAnsweredWithHeartbeat { get; set; }

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>Decides when a channel connects (R20.2), and moves it to datagrams while TCP does not pass (R20.14).</summary>
+/// <summary>Decides when a channel connects (R20.2), and moves it to datagrams while TCP does not pass or loses long packets (R20.14).</summary>
 internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 {
     /// <summary>The connections that are tried beside those of their channels.</summary>
@@ -54,6 +54,25 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         TryOtherCarrier(channel);
     }
 
+    /// <summary>The path to a member loses long packets while datagrams pass, or no longer does (R16.11).</summary>
+    public void AvoidTcp(NodeIdentity other, bool avoidsTcp)
+    {
+        if (state.Peers.Find(other) is not { TakesDatagrams: true } peer)
+        {
+            return;
+        }
+
+        var hasChanged = peer.AvoidsTcp != avoidsTcp;
+        peer.AvoidsTcp = avoidsTcp;
+
+        if (hasChanged && peer.Channel is { } channel)
+        {
+            ForgetTrial(channel);
+            channel.Dials.TryOtherCarrierNow(state.Now);
+            messenger.Channels.Review(channel);
+        }
+    }
+
     public void CountFailedDial(PeerChannel channel, string reason)
     {
         channel.Dials.Failed(state.Now);
@@ -74,7 +93,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
         if (
             replaced is { Stage: not ConnectionStage.Greeting }
-            && (trial.UsesDatagrams || !replaced.UsesDatagrams)
+            && (IsPreferred(replaced) || !IsPreferred(trial))
         )
         {
             return false;
@@ -94,12 +113,11 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     /// <summary>A connection has opened.</summary>
     public void NoteCarrier(PeerChannel channel)
     {
-        var wasTcpBlocked = channel.Dials.IsTcpBlocked;
         channel.Dials.ConnectionOpened(channel.Connection!.UsesDatagrams, state.Now);
 
-        if (wasTcpBlocked && !channel.Dials.IsTcpBlocked)
+        if (!channel.Connection.UsesDatagrams)
         {
-            state.Effects.NoteTcp(channel.Peer.Identity, isBlocked: false);
+            state.Effects.NoteTcp(channel.Peer.Identity, TcpSign.Connected);
         }
 
         ForgetTrial(channel);
@@ -121,6 +139,9 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         channel.Dials.EndTrial();
         Trials--;
     }
+
+    private static bool IsPreferred(ChannelConnection connection) =>
+        connection.UsesDatagrams == connection.Channel!.Peer.AvoidsTcp;
 
     private bool WantsConnection(PeerChannel channel) =>
         channel.NeedsConnection || messenger.Evidence.IsClosureUnexplained(channel);
@@ -157,12 +178,17 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         connection.Socket = state.Effects.Connect(connection, channel.Peer.Identity);
     }
 
-    /// <summary>Tries datagrams beside a dial that has no answer, and TCP beside an open connection of datagrams.</summary>
+    /// <summary>Tries datagrams beside a dial that has no answer, and the preferred carrier beside an open connection of the other.</summary>
     private void TryOtherCarrier(PeerChannel channel)
     {
-        var triesTcp = channel is { IsConnected: true, Connection.UsesDatagrams: true } && !state.IsStopping;
+        var hasWorseCarrier = channel.IsConnected && !IsPreferred(channel.Connection!);
+        var triesTcp = hasWorseCarrier && !channel.Peer.AvoidsTcp && !state.IsStopping;
         var triesDatagrams =
-            channel is { Peer.TakesDatagrams: true, Connection: null or { Stage: ConnectionStage.Greeting } }
+            (
+                channel
+                    is { Peer.TakesDatagrams: true, Connection: null or { Stage: ConnectionStage.Greeting } }
+                || (hasWorseCarrier && channel.Peer.AvoidsTcp)
+            )
             && WantsConnection(channel)
             && (channel.Connection is not null || messenger.Connections.HasRoomForConnection);
 
@@ -199,7 +225,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
         if (triesTcp && channel.Dials.IsTcpBlocked)
         {
-            state.Effects.NoteTcp(peer, isBlocked: true);
+            state.Effects.NoteTcp(peer, TcpSign.Blocked);
         }
     }
 }

@@ -62,6 +62,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
             CloseWhere(connection => IsSilent(connection) || IsIdle(connection));
             var open = _connections.Where(one => one.Stage == ConnectionStage.Open).ToList();
             open.ForEach(connection => messenger.Backpressure.AdmitWaiters(connection.Channel!));
+            open.ForEach(connection => ReportIfStuck(connection, open.Count));
             messenger.Heartbeats.Tick(open);
         }
 
@@ -130,6 +131,20 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
     /// </summary>
     public long HandshakeTimeout(ChannelConnection connection) =>
         SilenceTimeout << Math.Min(GreetedPeer(connection)?.SlowHandshakes ?? 0, MaxHandshakeDoublings);
+
+    /// <summary>R16.11: the other end acknowledges with each of its heartbeats, unless the records hang behind a long packet.</summary>
+    private void ReportIfStuck(ChannelConnection connection, int connections)
+    {
+        var outbox = connection.Channel!.Outbox;
+        var mayHang = !connection.UsesDatagrams && outbox.Bytes > StreamConnection.NarrowBytes;
+        var waited = connection.Oldest.Record == outbox.First ? connection.Oldest.Heartbeats : 0;
+        connection.Oldest = (outbox.First, mayHang ? waited + 1 : 0);
+
+        if (connection.Oldest.Heartbeats > (connections > Heartbeats.ManyConnections ? 3 : 2))
+        {
+            state.Effects.NoteTcp(connection.Channel.Peer.Identity, TcpSign.Stuck);
+        }
+    }
 
     private bool IsIdle(ChannelConnection connection) =>
         connection is { Stage: ConnectionStage.Open, Channel: { } channel }

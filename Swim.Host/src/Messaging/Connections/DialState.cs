@@ -3,16 +3,13 @@ namespace Swim.Host;
 /// <summary>
 /// When one channel may dial (R20.2), try the other one of TCP and datagrams (R20.14), and warn. <see cref="ChannelDialer"/> acts on it.
 /// <list type="bullet">
-/// <item>Each failure doubles the wait for the next dial, up to a second. Only an open connection ends such a series of failures.</item>
+/// <item>Only an open connection ends a series of <see cref="FailedDials"/>.</item>
 /// <item>A series of failures gives at most one warning, and so does a series of connections of datagrams. Each must have lasted 15 seconds.</item>
 /// <item>A channel has at most one trial, and <see cref="IsTcpBlocked"/> implies <see cref="HasUsedDatagrams"/>.</item>
 /// </list>
 /// </summary>
 internal sealed class DialState
 {
-    private const long FirstRedialDelay = 10 * TimeSpan.TicksPerMillisecond;
-    private const long MaxRedialDelay = TimeSpan.TicksPerSecond;
-
     // How long connecting fails before a warning is logged. It is longer than membership needs to notice a crash.
     private const long WarnAfter = 15 * TimeSpan.TicksPerSecond;
 
@@ -21,14 +18,14 @@ internal sealed class DialState
 
     private const long TcpTrialPeriod = 5 * TimeSpan.TicksPerSecond;
 
-    private int _failures;
+    private readonly FailedDials _failures = new();
     private long _warnOfFailuresAt = MemberClock.Never;
     private long _warnOfDatagramsAt = MemberClock.Never;
 
-    public long DialAt { get; private set; }
+    public long DialAt => _failures.RetryAt;
 
     /// <summary>Whether a dial has failed since a connection last opened.</summary>
-    public bool HasFailed => _failures > 0;
+    public bool HasFailed => _failures.Any;
 
     /// <summary>A trial of TCP while datagrams are in use, or the reverse, until its greeting is answered.</summary>
     public ChannelConnection? Trial { get; private set; }
@@ -44,9 +41,8 @@ internal sealed class DialState
 
     public void Failed(long now)
     {
-        DialAt = now + Math.Min(FirstRedialDelay << Math.Min(_failures, 16), MaxRedialDelay);
         _warnOfFailuresAt = HasFailed ? _warnOfFailuresAt : now + WarnAfter;
-        _failures++;
+        _failures.Add(now);
     }
 
     /// <summary>Returns whether the caller must warn now that the dials keep failing.</summary>
@@ -58,7 +54,7 @@ internal sealed class DialState
     }
 
     /// <summary>The other process is back after an absence, so the next dial need not wait.</summary>
-    public void PeerReturned() => DialAt = 0;
+    public void PeerReturned() => _failures.EndPause();
 
     public void ConnectionOpened(bool usesDatagrams, long now)
     {
@@ -67,7 +63,7 @@ internal sealed class DialState
             _warnOfDatagramsAt = usesDatagrams ? now + WarnAfter : MemberClock.Never;
         }
 
-        _failures = 0;
+        _failures.Clear();
         IsTcpBlocked &= usesDatagrams;
         HasUsedDatagrams = usesDatagrams;
     }
@@ -84,6 +80,13 @@ internal sealed class DialState
     /// <summary>A trial is wanted. Returns when it may begin, which later calls do not postpone.</summary>
     public long PlanTrial(long now) =>
         TrialAt ??= HasUsedDatagrams ? Math.Max(now, DialAt) : now + TcpHeadStart;
+
+    /// <summary>The other carrier has become the better one. The time on datagrams so far is no sign of blocked TCP.</summary>
+    public void TryOtherCarrierNow(long now)
+    {
+        TrialAt = now;
+        _warnOfDatagramsAt = HasUsedDatagrams ? now + WarnAfter : MemberClock.Never;
+    }
 
     public void ForgetPlannedTrial() => TrialAt = null;
 

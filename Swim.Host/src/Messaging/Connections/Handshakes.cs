@@ -47,6 +47,17 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
             return false;
         }
 
+        // R20.14: the other end may not know that this connection would hang.
+        if (
+            !connection.UsesDatagrams
+            && state.Peers.Find(greeting.From)
+                is { AvoidsTcp: true, Channel: { IsConnected: true, Connection.UsesDatagrams: true } }
+        )
+        {
+            messenger.Connections.Close(connection);
+            return false;
+        }
+
         connection.Key = state.Keys.FirstOrDefault(key => key.Number == greeting.Key);
         SendGreeting(connection, greeting.From);
         TakeGreeting(connection, greeting);

@@ -23,7 +23,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     private Dialer? _dial;
     private Action<MemberOffer>? _declare;
     private Action<Closure>? _examine;
-    private Action<NodeIdentity, bool>? _noteTcp;
+    private Action<NodeIdentity, TcpSign>? _noteTcp;
     private Action<NodeIdentity, ChannelSegment>? _send;
     private MemberOffer? _offer;
 
@@ -49,7 +49,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         Dialer dial,
         Action<MemberOffer> declare,
         Action<Closure> examine,
-        Action<NodeIdentity, bool> noteTcp,
+        Action<NodeIdentity, TcpSign> noteTcp,
         Action<NodeIdentity, ChannelSegment> send
     )
     {
@@ -137,7 +137,7 @@ internal sealed class MessengerDriver : IMessengerEffects
 
     void IMessengerEffects.Examine(Closure closure) => _examine!(closure);
 
-    void IMessengerEffects.NoteTcp(NodeIdentity to, bool isBlocked) => _noteTcp!(to, isBlocked);
+    void IMessengerEffects.NoteTcp(NodeIdentity to, TcpSign sign) => _noteTcp!(to, sign);
 
     void IMessengerEffects.SendSegment(NodeIdentity to, ChannelSegment segment) => _send!(to, segment);
 

@@ -1,0 +1,130 @@
+namespace Swim.Host;
+
+/// <summary>What the check of a member's UDP port has shown.</summary>
+internal enum PortVerdict
+{
+    /// <summary>The port is open, or its machine does not tell.</summary>
+    Unknown,
+    Closed,
+
+    /// <summary>A firewall of this machine has stopped the check.</summary>
+    Forbidden,
+}
+
+/// <summary>R16.10: checks the UDP ports of other members, and decides what a closed port proves.</summary>
+internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable table) : Feature
+{
+    // An answer over a new stream takes up to three round trips, and the time to handle them.
+    private const int RoundTripsOfStream = 4;
+    private static readonly TimeSpan MinPatience = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(500);
+
+    // Windows reports a refusal only after two seconds.
+    private static readonly TimeSpan RefusalTimeout = StreamSettings.ConnectTimeoutOn(isWindows: true);
+
+    private readonly List<ClosedPort> _closed = [];
+
+    private long Now => member.Clock.Now;
+
+    /// <summary>
+    /// Checks the port of a member or a seed that has not answered, and calls back only if no process runs there. A port that forwards only TCP
+    /// looks closed too, so from now on the packets for that address also take a stream. The caller should repeat its request.
+    /// </summary>
+    public void CheckEnded(NodeIdentity other, Action ended)
+    {
+        if (!member.Networks.Allows(other))
+        {
+            return;
+        }
+
+        var beganAt = Now;
+        var path = member.CanDoWithoutDatagrams ? table.FindOrAdd(other) : null;
+        path?.IsSilent = true;
+        path?.Dials.EndPause();
+        CheckPort(other, Judge);
+
+        void Judge(PortVerdict verdict)
+        {
+            if (verdict == PortVerdict.Closed && path is null)
+            {
+                ended();
+            }
+            else if (verdict == PortVerdict.Closed)
+            {
+                AskStream(other, path!, beganAt, ended);
+            }
+        }
+    }
+
+    /// <summary>Checks the port of a member. The caller must know that <see cref="PeerPaths.TrustsClosedPort"/>.</summary>
+    public void CheckPort(NodeIdentity other, Action<PortVerdict> judged) =>
+        member.Begin(
+            new CheckPortsClosed([other.EndPoint], member.Options.BindEndPoint.Address),
+            (isClosed, fault) =>
+                judged(
+                    fault is UnauthorizedAccessException ? PortVerdict.Forbidden
+                    : isClosed ? PortVerdict.Closed
+                    : PortVerdict.Unknown
+                )
+        );
+
+    /// <summary>
+    /// Checks whether no process runs at any of these seeds. They have had an Announce over a stream (R16.8), so a seed that is behind a
+    /// port for TCP alone has answered by now.
+    /// </summary>
+    public void CheckVacant(IReadOnlyList<NodeIdentity> seeds, Action<bool> judged) =>
+        member.Begin(
+            new CheckPortsClosed([.. seeds.Select(seed => seed.EndPoint)]),
+            (areClosed, _) => judged(areClosed)
+        );
+
+    /// <summary>A connection was refused.</summary>
+    public void LookAgain() => DueAt = _closed.Count > 0 ? 0 : DueAt;
+
+    public override void Tick()
+    {
+        foreach (var port in _closed.ToList())
+        {
+            var path = port.Path;
+            var isRefused = path.RefusedAt >= port.Since && path.RefusedAt >= path.FrameHeardAt;
+
+            if (!isRefused && Now < port.Until)
+            {
+                DueAt = Math.Min(DueAt, port.Until);
+                continue;
+            }
+
+            _closed.Remove(port);
+
+            if (isRefused || (!port.NeedsRefusal && path.FrameHeardAt < port.Since))
+            {
+                port.Ended();
+            }
+        }
+    }
+
+    /// <summary>
+    /// A refused connection confirms the closed port at once. A silent stream does so too, because TCP may be blocked or a proxy may accept
+    /// for any address, but not where datagrams are in doubt.
+    /// </summary>
+    private void AskStream(NodeIdentity other, PeerPath path, long since, Action ended)
+    {
+        if (path.FrameSentAt < since)
+        {
+            new PathPacket(member, other)
+            {
+                Kind = MessageKind.Announce,
+                Purpose = StreamPurpose.Announce,
+            }.Send();
+        }
+
+        var needsRefusal = path.Detours > 0 || paths.HearsOnlyStreams;
+        var patience = Math.Min(MinPatience.Ticks + (RoundTripsOfStream * (Now - since)), MaxPatience.Ticks);
+        var until = Now + (needsRefusal ? RefusalTimeout.Ticks : patience);
+        _closed.Add(new ClosedPort(path, since, until, needsRefusal, ended));
+        DueAt = 0;
+    }
+
+    /// <summary>A closed port that waits for the word of a stream.</summary>
+    private sealed record ClosedPort(PeerPath Path, long Since, long Until, bool NeedsRefusal, Action Ended);
+}
