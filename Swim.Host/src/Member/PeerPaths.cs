@@ -237,7 +237,7 @@ internal sealed class PeerPaths : Feature
         // The other member would send its gossip and its answers in vain, until one of the two probes the other.
         if (
             occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed
-            && HearsOnlyStreams
+            && HearsNoDatagrams
             && _member.CanDoWithoutDatagrams
             && snapshot.Members.Count <= MaxGreetedMembers
         )
@@ -252,8 +252,9 @@ internal sealed class PeerPaths : Feature
         {
             // A greeting is needless if the member has come over a stream meanwhile, and a Ping if it has answered a datagram.
             var hasDetoured = _table.Find(ping.To) is { Detours: > 0 };
+            var isNeeded = ping.Over is null ? hasDetoured : !hasDetoured && HearsOnlyStreams;
 
-            if (hasDetoured == (ping.Over is null) && _member.IsActive(ping.To) && !_member.IsDefunct)
+            if (isNeeded && _member.IsActive(ping.To) && !_member.IsDefunct)
             {
                 new PathPacket(_member, ping.To) { Purpose = ping.Over }.Send();
             }

@@ -57,7 +57,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     /// <summary>The path to a member loses long packets while datagrams pass, or no longer does (R16.11).</summary>
     public void AvoidTcp(NodeIdentity other, bool avoidsTcp)
     {
-        if (state.Peers.Find(other) is not { TakesDatagrams: true } peer)
+        if (state.Peers.Find(other) is not { } peer)
         {
             return;
         }
@@ -184,9 +184,9 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         var hasWorseCarrier = channel.IsConnected && !IsPreferred(channel.Connection!);
         var triesTcp = hasWorseCarrier && !channel.Peer.AvoidsTcp && !state.IsStopping;
         var triesDatagrams =
-            (
-                channel
-                    is { Peer.TakesDatagrams: true, Connection: null or { Stage: ConnectionStage.Greeting } }
+            channel.Peer.TakesDatagrams
+            && (
+                channel.Connection is null or { Stage: ConnectionStage.Greeting }
                 || (hasWorseCarrier && channel.Peer.AvoidsTcp)
             )
             && WantsConnection(channel)
