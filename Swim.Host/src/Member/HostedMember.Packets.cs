@@ -28,7 +28,16 @@ internal sealed partial class HostedMember : IGuardedMember
             return;
         }
 
-        Paths.NoteDatagram();
+        // A notice goes to where a packet came from, so it does not show that datagrams reach this member's address.
+        if (
+            Guard.IsOff
+            || envelope.Length <= Envelope.TagSize
+            || envelope[Envelope.TagSize] != Envelope.NoticeKind
+        )
+        {
+            Paths.NoteDatagram();
+        }
+
         var refusal = Open(envelope, source, null);
 
         foreach (var feature in _features)
@@ -156,6 +165,9 @@ internal sealed partial class HostedMember : IGuardedMember
     }
 
     bool IGuardedMember.IsActive(NodeIdentity other) => Snapshot.StandingOf(other) == Standing.Active;
+
+    void IGuardedMember.TryAddress(NodeIdentity newcomer) =>
+        new PathPacket(this, newcomer) { Purpose = StreamPurpose.Announce }.Send();
 
     void IGuardedMember.CountCopy() => Telemetry.Refused(SwimError.Replayed);
 

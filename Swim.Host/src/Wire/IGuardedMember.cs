@@ -21,4 +21,7 @@ internal interface IGuardedMember
 
     /// <summary>Another member said something of a packet of ours.</summary>
     void TakeNotice(PacketNotice notice, NodeIdentity source);
+
+    /// <summary>R16.8: pings a newcomer over a stream to the address that it advertises. If that address is right, it joins by the Ping.</summary>
+    void TryAddress(NodeIdentity newcomer);
 }

@@ -245,7 +245,11 @@ internal sealed partial class PacketGuard(
                 AskForHello(sender, number, connection, cipher);
             }
         }
-        else if (!MayHideWrongAddress(header, connection) && _held.Add(number, opened, connection))
+        else if (MayHideWrongAddress(header, connection))
+        {
+            member.TryAddress(sender);
+        }
+        else if (_held.Add(number, opened, connection))
         {
             AskForHello(sender, number, connection, cipher);
             NoteAddress(sender, source);

@@ -88,6 +88,8 @@ internal sealed class Encryption : Workload, IDisposable
 
         public SwimError Handle(ReadOnlySpan<byte> packet, StreamConnection? connection) => SwimError.None;
 
+        public void TryAddress(NodeIdentity newcomer) { }
+
         public void CountCopy() { }
 
         public bool IsActive(NodeIdentity other) => true;

@@ -83,6 +83,8 @@ internal sealed class GuardedPeer : IGuardedMember, IDisposable
         return SwimError.None;
     }
 
+    public void TryAddress(NodeIdentity newcomer) { }
+
     public void CountCopy() => Refused.Add(SwimError.Replayed);
 
     public bool IsActive(NodeIdentity other) => true;
