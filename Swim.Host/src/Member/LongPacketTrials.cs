@@ -18,7 +18,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
 
     private const int ControlsOfSuspicion = 3;
     private const int ControlsOfProof = 10;
-    private const int MaxTrials = 4;
+    private const int MaxTrials = 16;
     private const int MaxAwaited = 64;
 
     // A member that leaves has less than two seconds, so the first verdict must come within one.
