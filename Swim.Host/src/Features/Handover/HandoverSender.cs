@@ -87,7 +87,7 @@ internal sealed class HandoverSender(HostedMember member)
         );
 
     private PacketChannel ChannelFor(in Packet<NodeIdentity> packet, int datagramSize) =>
-        Instance.SizeOf(packet) > datagramSize || (member.CanDoWithoutDatagrams && member.HearsNoDatagrams)
+        Instance.SizeOf(packet) > datagramSize || !member.Paths.PassesDatagrams(packet.Header.Destination)
             ? PacketChannel.Stream
             : PacketChannel.Datagram;
 

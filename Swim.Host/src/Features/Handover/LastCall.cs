@@ -73,10 +73,7 @@ internal sealed class LastCall(
     private void Ask(NodeIdentity address)
     {
         // The check goes first, because a machine reports only a few closed ports in a row.
-        member.Begin(
-            new CheckPortsClosed([address.EndPoint], member.Options.BindEndPoint.Address),
-            (isClosed, _) => _silent!.ExceptWith(isClosed ? [address] : [])
-        );
+        member.Paths.CheckEnded(address, () => _silent!.Remove(address));
 
         for (var count = 0; count < Announces; count++)
         {

@@ -118,10 +118,7 @@ internal sealed class SuccessorSearch(
         // The check goes first, because a machine reports only a few closed ports in a row.
         if (candidate.Sends == 1)
         {
-            member.Begin(
-                new CheckPortsClosed([other.EndPoint], member.Options.BindEndPoint.Address),
-                (isClosed, _) => ended.UnionWith(isClosed ? [other] : [])
-            );
+            member.Paths.CheckEnded(other, () => ended.Add(other));
         }
 
         if (IsSeed(other))
