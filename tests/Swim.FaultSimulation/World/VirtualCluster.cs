@@ -63,8 +63,6 @@ internal sealed class VirtualCluster(int randomSeed = 1)
 
     public static long TicksOf(double seconds) => (long)(seconds * TimeSpan.TicksPerSecond);
 
-    public bool Fits(int packetBytes) => !(packetBytes > MaxPacketBytes);
-
     /// <summary>A machine whose member has not started.</summary>
     public VirtualMachine Add(SwimNodeOptions? options = null, params VirtualMachine[] seeds)
     {

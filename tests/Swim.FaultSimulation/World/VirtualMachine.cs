@@ -64,6 +64,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>Whether its UDP port looks closed while its own datagrams get out, as with <c>docker run -p 7946:7946</c>.</summary>
     public bool ForwardsOnlyTcp { get; set; }
 
+    /// <summary>Replaces <see cref="VirtualCluster.MaxPacketBytes"/> for what this machine sends.</summary>
+    public int? MaxSentBytes { get; set; }
+
     /// <summary>The bandwidth of its link in each direction; null for no limit.</summary>
     public double? BitsPerSecond { get; set; }
 
@@ -104,6 +107,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     private VirtualLink Outgoing => field ??= new(cluster, this);
     private VirtualLink Incoming => field ??= new(cluster, this);
 
+    /// <summary>Whether no tunnel drops an IP packet of this length that the machine sends.</summary>
+    public bool Fits(int packetBytes) => !(packetBytes > (MaxSentBytes ?? cluster.MaxPacketBytes));
+
     public bool HasSlowLinkTo(VirtualMachine other) => (BitsPerSecond ?? other.BitsPerSecond) is not null;
 
     /// <summary>Whether the packets of an open TCP connection get to that machine.</summary>
@@ -121,7 +127,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     public long? TransmitDatagram(VirtualMachine to, int packetBytes) =>
         !DropsUdp
         && !to.DropsUdp
-        && cluster.Fits(packetBytes)
+        && Fits(packetBytes)
         && Outgoing.CarryDatagram(packetBytes) is { } sent
         && to.Incoming.CarryDatagram(packetBytes) is { } received
             ? Math.Max(sent, received)

@@ -191,7 +191,9 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             cluster.After(0.001, () => Fail(SocketEnd.Reset));
         }
         else if (
-            _underWay.TakeWhile(bytes => cluster.Fits(bytes.Length + VirtualLink.SegmentHeaders)).Count()
+            _underWay
+                .TakeWhile(bytes => owner.Machine.Fits(bytes.Length + VirtualLink.SegmentHeaders))
+                .Count()
                 is > 0
                     and var count
             && DelayTo(Other!.Owner.Machine, _bytesUnderWay) is { } delay

@@ -93,7 +93,7 @@ internal sealed class VirtualStream
 
     private bool Fits(Frame frame) =>
         Connection.IsNarrow
-        || Cluster.Fits(frame.Bytes.Length + StreamConnection.PrefixSize + VirtualLink.SegmentHeaders);
+        || Machine.Fits(frame.Bytes.Length + StreamConnection.PrefixSize + VirtualLink.SegmentHeaders);
 
     private void CarryNext()
     {

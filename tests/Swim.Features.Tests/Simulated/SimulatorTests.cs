@@ -15,6 +15,33 @@ public sealed class SimulatorTests
     }
 
     [Fact]
+    public void A_disturbed_day_has_one_disturbance_and_every_kind_is_drawn()
+    {
+        var drawn = Enumerable
+            .Range(1, 100)
+            .Select(seed =>
+                Scenario.OfDisturbance(seed).Faults.Single(fault => fault.Kind.Harm != Harm.Replacement).Kind
+            );
+
+        Assert.Empty(Disturbances.All.Except(drawn));
+    }
+
+    [Fact]
+    public void The_connections_of_a_machine_share_its_bandwidth()
+    {
+        var cluster = new VirtualCluster();
+        var all = cluster.Form(3);
+        var read = Array.ConvertAll(all[1..], one => one.Messages.Subscribe("topic"));
+        all[0].Messages.AddPublication("topic");
+        cluster.Run(3);
+        all[0].BitsPerSecond = 2e6;
+
+        all[0].Messages.Publish("topic", new byte[250_000]);
+
+        Assert.InRange(cluster.Within(3, () => read.Any(one => one.Read.Count > 0)), 1.8, 2.3);
+    }
+
+    [Fact]
     [Trait("Tier", "Slow")]
     public void A_random_seed_determines_a_run()
     {

@@ -4,6 +4,10 @@ namespace Swim.Host.Tests.Simulated;
 public sealed class MessageSimulationTests
 {
     private static readonly Simulator Simulator = new(run => new MessageWorkload(run));
+    private static readonly Simulator Disturbed = new(run => new MessageWorkload(run))
+    {
+        Scenarios = Scenario.OfDisturbance,
+    };
 
     [Fact]
     [Trait("Tier", "Slow")]
@@ -13,6 +17,19 @@ public sealed class MessageSimulationTests
     [Fact, Trait("Tier", "Long")]
     public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_many_faults() =>
         Simulator.Play(7, 50);
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_a_disturbance() =>
+        Disturbed.Play(1, 8);
+
+    [Fact, Trait("Tier", "Long")]
+    public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_many_disturbances() =>
+        Disturbed.Play(9, 40);
+
+    [Fact, Trait("Tier", "Long")]
+    public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_overlapping_faults() =>
+        new Simulator(run => new MessageWorkload(run)) { Scenarios = OverlappingFaults }.Play(1, 20);
 
     [Theory]
     [InlineData("0 1 2", null)]
@@ -59,5 +76,12 @@ public sealed class MessageSimulationTests
             fault is null ? failure is null : failure?.Message.Contains(fault) == true,
             failure?.Message
         );
+    }
+
+    /// <summary>A member that rejoins takes a new identity, and the workload's history knows one identity for each process.</summary>
+    private static Scenario OverlappingFaults(int randomSeed)
+    {
+        var all = Scenario.OfOverlappingFaults(randomSeed);
+        return all with { Faults = [.. all.Faults.Where(fault => fault.Kind != LifecycleFaults.Rejoin)] };
     }
 }

@@ -131,7 +131,11 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
     /// <summary>A member that has left is not dialled, so only a member that stays is sure to get a farewell.</summary>
     private void RequireFarewells()
     {
-        foreach (var service in Timeline.Has(~Harm.Replacement, 0, Now) ? [] : Serving)
+        var mayLackFarewells = Timeline
+            .During(~Harm.Replacement, 0, Now)
+            .Any(fault => !fault.Harm.HasFlag(Harm.NoDatagrams));
+
+        foreach (var service in mayLackFarewells ? [] : Serving)
         {
             foreach (var mark in service.Topic.Read.Where(one => one.Kind == SwimMessageKind.Vanished))
             {
