@@ -82,6 +82,20 @@ public sealed class FailedStreamTests : PathTest
     }
 
     [Fact]
+    public void R16_9_The_failure_of_a_new_process_at_the_address_is_logged_too()
+    {
+        var all = Cluster.Form(2);
+        all[1].RejectsTcp = true;
+        DialsWhileSyncing(all, seconds: 1);
+
+        all[1].Start();
+        Cluster.Within(5, () => Cluster.IsWhole);
+        DialsWhileSyncing(all, seconds: 1);
+
+        Assert.Equal(2, all[0].Logged(Unreachable));
+    }
+
+    [Fact]
     public void R16_9_A_seed_at_which_no_member_runs_is_not_logged()
     {
         var first = Cluster.Start(null, Cluster.Add());

@@ -34,7 +34,14 @@ public sealed class LongPacketTests : PathTest
         var next = Cluster.Start(null, seed);
 
         Cluster.Within(8, () => Has(next, "long"));
-        Assert.NotNull(seed.Hint(SwimHintKind.LongPacketsLost));
+        Cluster.Within(3, () => seed.Hint(SwimHintKind.LongPacketsLost) is not null);
+
+        // The connection on which the first answer hangs must not hold up later values.
+        for (var count = 0; count < 3; count++, Cluster.Run(2))
+        {
+            seed.SetState($"{count}", new byte[30_000]);
+            Cluster.Within(0.5, () => Has(next, $"{count}"));
+        }
     }
 
     [Fact]

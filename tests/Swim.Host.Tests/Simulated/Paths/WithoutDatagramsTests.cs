@@ -48,8 +48,8 @@ public sealed class WithoutDatagramsTests : PathTest
         BlockUdp(all[1], how);
 
         all[0].SetState("key", 1);
-        Stop(all[0]);
 
+        Assert.InRange(Stop(all[0]), 0, 0.1);
         Assert.True(Has(all[1], "key"));
     }
 
