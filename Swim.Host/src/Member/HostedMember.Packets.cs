@@ -14,8 +14,6 @@ internal sealed partial class HostedMember : IGuardedMember
     /// <summary>Without probes over streams (R16.5) a member that joined over one would not stay.</summary>
     public bool CanDoWithoutDatagrams => Options.Streams && Instance.Config.Syncs;
 
-    public bool HearsNoDatagrams => Paths.HearsNoDatagrams;
-
     public PeerPaths Paths => field ??= new(this);
 
     public void ReceiveDatagram(Moment now, ReadOnlySpan<byte> envelope, NodeIdentity source)

@@ -148,7 +148,7 @@ internal sealed partial class HostedMember
             Telemetry.Late(Clock.GetElapsedTime(due));
 
             // Timers ask Down members whether they are back (R8.4, R15.2).
-            var needsStreams = CanDoWithoutDatagrams && HearsNoDatagrams;
+            var needsStreams = CanDoWithoutDatagrams && Paths.HearsNoDatagrams;
             var error = Instance.HandleTimer(timer, needsStreams ? new Route(this, Announces.Both) : Runtime);
 
             if (error != SwimError.None)
