@@ -65,6 +65,9 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     /// <summary>Whether it knows a cluster, and may still lack the metadata of its members.</summary>
     public bool IsJoinIncomplete { get; init; }
 
+    /// <inheritdoc cref="MetadataDoubt.AwaitsSync"/>
+    public bool AwaitsSync { get; init; }
+
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
     /// <summary>Whether the others can send it direct messages: it has a TCP port, and its tags leave room for its offer.</summary>

@@ -57,6 +57,15 @@ internal static class MemberContexts
     public static Task WaitForStartAsync(this ISwimCluster cluster, CancellationToken cancellationToken) =>
         cluster.FindContext()?.Started.WaitAsync(cancellationToken) ?? Task.CompletedTask;
 
+    /// <inheritdoc cref="SwimNode.WaitForTagsAsync"/>
+    public static Task WaitForTagsAsync(this ISwimCluster cluster, CancellationToken cancellationToken) =>
+        cluster switch
+        {
+            SwimNode node => node.WaitForTagsAsync().WaitAsync(cancellationToken),
+            SwimService service => service.WaitForTagsAsync(cancellationToken),
+            _ => cluster.WaitWhileJoiningAsync(cancellationToken),
+        };
+
     /// <summary>
     /// The context of any cluster. One that the application has implemented must have started. If it wraps a member of this process, it has
     /// that member's context, because a feature needs the member's channels for its guarantee.

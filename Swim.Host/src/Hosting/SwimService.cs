@@ -87,6 +87,10 @@ internal sealed partial class SwimService(
     public Task WaitUntilActiveAsync(CancellationToken cancellationToken = default) =>
         WhenStartedAsync(node => node.WaitUntilActiveAsync(cancellationToken), cancellationToken);
 
+    /// <inheritdoc cref="SwimNode.WaitForTagsAsync"/>
+    public Task WaitForTagsAsync(CancellationToken cancellationToken) =>
+        WhenStartedAsync(node => node.WaitForTagsAsync().WaitAsync(cancellationToken), cancellationToken);
+
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
         WhenStartedAsync(node => node.WaitWhileJoiningAsync(cancellationToken), cancellationToken);
 
@@ -216,22 +220,24 @@ internal sealed partial class SwimService(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
+    public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync(cancellationToken);
 
     /// <summary>A container that has only resolved a feature, as in a unit test, may be disposed in this way.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    public ValueTask DisposeAsync() => new(DisposeAsync(CancellationToken.None));
 
     /// <summary>
     /// A host is often stopped twice at once, by <c>RunAsync</c> and by a call of <c>StopAsync</c>. The second disposal waits for the first,
     /// because it would otherwise close the messenger before the last messages and the farewell are sent.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    private async Task DisposeAsync(CancellationToken shutdown)
     {
-        await _disposal.WaitAsync().ConfigureAwait(false);
+        await _disposal.WaitAsync(CancellationToken.None).ConfigureAwait(false);
 
         try
         {
-            await EndMemberAsync().ConfigureAwait(false);
+            await EndMemberAsync(shutdown).ConfigureAwait(false);
         }
         finally
         {
@@ -239,13 +245,13 @@ internal sealed partial class SwimService(
         }
     }
 
-    private async Task EndMemberAsync()
+    private async Task EndMemberAsync(CancellationToken shutdown)
     {
         AppDomain.CurrentDomain.ProcessExit -= FinishAtExit;
 
         if (Running is { } node)
         {
-            await node.Stop.EndAsync(this).ConfigureAwait(false);
+            await node.Stop.EndAsync(this, shutdown).ConfigureAwait(false);
         }
         else
         {

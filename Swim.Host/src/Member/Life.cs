@@ -58,6 +58,9 @@ internal sealed record Life
 
     public bool IsFetching => Stage == LifeStage.Fetching;
 
+    /// <summary>Whether it has joined, and waits for no shared state.</summary>
+    public bool HasState => HasJoined && !IsFetching;
+
     public bool IsDefunct => Stage is LifeStage.Down or LifeStage.Left;
 
     /// <summary>Whether it has left, and its application finishes its last requests.</summary>
@@ -97,9 +100,9 @@ internal sealed record Life
         return (life with { Stage = next }).Settled();
     }
 
-    /// <summary>A member that has acted alone, and now lets another in, has all that there is. Any other member must fetch the items.</summary>
-    public Life Meet(bool isInFirstSync) =>
-        Become(HoldsWrites || isInFirstSync ? LifeStage.Fetching : LifeStage.Ready);
+    /// <summary>A member that has acted alone, and now lets a newcomer in, has all that there is. Any other member must fetch the items.</summary>
+    /// <param name="joins">Whether the other member was there first.</param>
+    public Life Meet(bool joins) => Become(HoldsWrites || joins ? LifeStage.Fetching : LifeStage.Ready);
 
     public Life ReleaseWrites() => (this with { HoldsWrites = false }).Settled();
 

@@ -10,6 +10,9 @@ namespace Swim.Host;
 /// <param name="changed">Gets the life before and after each change.</param>
 internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first, Action<Life, Life> changed)
 {
+    // Members that started within a second of each other are equally old, because their clocks differ.
+    private const ulong ClockToleranceMicroseconds = 1_000_000;
+
     private readonly List<(Func<Life, bool> Holds, Action Work)> _waiting = [];
     private volatile Life _life = first;
 
@@ -22,7 +25,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
         var snapshot = instance.Snapshot;
         var current = snapshot.ConnectionState switch
         {
-            ConnectionState.Active when life.HasMetNobody => life.Meet(snapshot.IsInFirstSync),
+            ConnectionState.Active when life.HasMetNobody => life.Meet(Joins(snapshot)),
             ConnectionState.Defunct when snapshot.HasLeft && life.Stage < LifeStage.Left => life.Become(
                 LifeStage.Left
             ),
@@ -38,7 +41,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
         // The snapshot does not show a first member that has left again within the same step.
         if (kind == SwimEventKind.Active && _life.HasMetNobody)
         {
-            Publish(_life.Meet(instance.Snapshot.IsInFirstSync));
+            Publish(_life.Meet(Joins(instance.Snapshot)));
         }
         else if (kind == SwimEventKind.Defunct)
         {
@@ -71,6 +74,16 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
 
     /// <summary>Runs a write of a state when it no longer has to wait, which is at the member's stop at the latest.</summary>
     public void WhenWritable(Action write) => When(life => !life.HoldsWrites, write);
+
+    /// <summary>R16.4: a member lets an older one in if it could not join through it, or has been alone for long. That one may have the state.</summary>
+    private bool Joins(SwimSnapshot<NodeIdentity> snapshot) =>
+        snapshot.IsInFirstSync
+        || (
+            instance.Config.Syncs
+            && snapshot.Members.Any(one =>
+                one.Identity.Generation + ClockToleranceMicroseconds < snapshot.Identity.Generation
+            )
+        );
 
     private void Publish(Life next)
     {

@@ -51,7 +51,8 @@ internal sealed class MemberStop(
     }
 
     /// <summary>The extensions finish once more, because the last requests may have made new work.</summary>
-    public async Task EndAsync(IStoppingHost host)
+    /// <param name="shutdown">Is cancelled when the host's time is up, and then ends a handover that still advances.</param>
+    public async Task EndAsync(IStoppingHost host, CancellationToken shutdown)
     {
         using (var limit = new CancellationTokenSource(Leaving.UsualTime, scheduler.Clock))
         {
@@ -59,34 +60,42 @@ internal sealed class MemberStop(
         }
 
         await host.WithdrawAsync().ConfigureAwait(false);
-        await DisposeAsync().ConfigureAwait(false);
+        await DisposeAsync(shutdown).ConfigureAwait(false);
         await host.EndHandlersAsync().ConfigureAwait(false);
     }
 
     /// <summary>Leaves, unless the member has left or is to look like a crash, and ends it. Only the first call does something.</summary>
-    public async Task DisposeAsync()
+    /// <param name="shutdown">Ends a handover that still advances when the time of a disposal is up.</param>
+    public async Task DisposeAsync(CancellationToken shutdown)
     {
         if (Interlocked.Exchange(ref _disposals, 1) != 0)
         {
             return;
         }
 
-        using var time = new CancellationTokenSource(Times.Disposal, scheduler.Clock);
-        var limit = time.Token;
+        using var limit = new StopDeadline(scheduler.Clock, Times.Disposal);
+        var steps = Handover.Steps;
         var leaves = member.Options.LeaveOnDispose;
 
-        if (leaves && !Member.Snapshot.HasLeft && !await LeaveAsync(limit).ConfigureAwait(false))
+        if (leaves && !Member.Snapshot.HasLeft && !await LeaveAsync(limit.Token).ConfigureAwait(false))
         {
             Log.LeaveTimedOut(Member.Logger, Times.LeaveTimeout);
+        }
+        else if (leaves && !Member.Snapshot.HasLeft)
+        {
+            // A member of an earlier release is still taking the data.
+            await AwaitRoundAsync(Handover.WhenLeft, steps, limit.Token, shutdown).ConfigureAwait(false);
+            limit.Ensure(Times.Disposal);
+            await TryWaitAsync(Do(Handover.Hurry), Times.Announcement, limit.Token).ConfigureAwait(false);
         }
 
         // A node that does not leave is meant to look like a crash, so it says no farewell on its channels either.
         var isOrderly = leaves || Member.Snapshot.HasLeft;
-        await EndExtensionsAsync(limit).ConfigureAwait(false);
+        await EndExtensionsAsync(limit.Token).ConfigureAwait(false);
 
         if (isOrderly)
         {
-            await context.Messenger.StopAsync(Times.LastCalls, limit).ConfigureAwait(false);
+            await context.Messenger.StopAsync(Times.LastCalls, limit.Token).ConfigureAwait(false);
         }
 
         context.Messenger.Close();
@@ -94,10 +103,15 @@ internal sealed class MemberStop(
         if (isOrderly)
         {
             member.Post(Member.Life.EndStop);
-            await TryWaitAsync(Handover.WhenDone, Times.Disposal, limit).ConfigureAwait(false);
+            await AwaitRoundAsync(Handover.WhenDone, steps, limit.Token, shutdown).ConfigureAwait(false);
         }
 
-        await close(limit).ConfigureAwait(false);
+        if (Handover.Steps != steps)
+        {
+            limit.Ensure(Times.Closing);
+        }
+
+        await close(limit.Token).ConfigureAwait(false);
     }
 
     /// <summary>Ends the extensions and the messenger of a member whose loop has failed, without any wait.</summary>
@@ -113,9 +127,16 @@ internal sealed class MemberStop(
     /// <summary>Waits for the leave that <see cref="Leave"/> has begun. The token ends only the wait for its confirmation.</summary>
     public async Task AwaitHandoverAsync(CancellationToken cancellationToken)
     {
-        if (!await TryWaitAsync(Handover.WhenDone, Times.Disposal, cancellationToken).ConfigureAwait(false))
+        using var limit = new CancellationTokenSource(Times.Disposal, scheduler.Clock);
+        using var first = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+
+        if (
+            !await AwaitRoundAsync(Handover.WhenDone, Handover.Steps, first.Token, cancellationToken)
+                .ConfigureAwait(false)
+        )
         {
-            await HurryAsync(CancellationToken.None).ConfigureAwait(false);
+            await TryWaitAsync(Do(Handover.Hurry), Times.Announcement, CancellationToken.None)
+                .ConfigureAwait(false);
         }
     }
 
@@ -141,32 +162,69 @@ internal sealed class MemberStop(
         context.Stop();
     }
 
+    /// <summary>Returns false if the loop does not answer. The leave may still wait for a transfer to a member of an earlier release.</summary>
     private async Task<bool> LeaveAsync(CancellationToken limit)
     {
         member.Post(() => Handover.Begin(isStopping: true));
         return await TryWaitAsync(Handover.WhenLeft, Times.RoundBeforeLeave, limit).ConfigureAwait(false)
-            || await HurryAsync(limit).ConfigureAwait(false);
+            || await TryWaitAsync(Do(Handover.HurryUnlessNeeded), Times.Announcement, limit)
+                .ConfigureAwait(false);
     }
 
-    private Task<bool> HurryAsync(CancellationToken limit)
+    /// <summary>
+    /// A round ends by itself once it makes no progress. So after the usual time this keeps waiting for as long as the loop takes steps of a round,
+    /// because a handler of the user may hang in the loop. A pause of the whole process can hide the steps of one wait, but not of two.
+    /// </summary>
+    /// <param name="steps">The count of the steps at the beginning of the usual time.</param>
+    private async Task<bool> AwaitRoundAsync(
+        Action<Action> when,
+        int steps,
+        CancellationToken usual,
+        CancellationToken shutdown
+    )
     {
-        member.Post(Handover.Hurry);
-        return TryWaitAsync(Handover.WhenLeft, Times.Announcement, limit);
+        var reached = WatchAsync(when);
+        await reached.WaitAsync(usual).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        for (var idleWaits = 1; !reached.IsCompleted && !shutdown.IsCancellationRequested; )
+        {
+            idleWaits = Handover.Steps == steps ? idleWaits + 1 : 0;
+            steps = Handover.Steps;
+
+            if (idleWaits == 2)
+            {
+                break;
+            }
+
+            await reached
+                .WaitAsync(Times.Stall, scheduler.Clock, shutdown)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return reached.IsCompleted;
     }
 
     private async Task<bool> TryWaitAsync(Action<Action> when, TimeSpan time, CancellationToken limit)
     {
-        // A loop that has ended by itself answers nothing.
+        var reached = WatchAsync(when);
+        await reached
+            .WaitAsync(time, scheduler.Clock, limit)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reached.IsCompleted;
+    }
+
+    /// <summary>Has the loop call back. A loop that has ended by itself answers nothing.</summary>
+    private Task WatchAsync(Action<Action> when)
+    {
         if (Member.IsStopped)
         {
-            return true;
+            return Task.CompletedTask;
         }
 
         var reached = new TaskCompletionSource();
         member.Post(() => when(() => scheduler.Post(reached.SetResult)));
-        await reached
-            .Task.WaitAsync(time, scheduler.Clock, limit)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return reached.Task.IsCompleted;
+        return reached.Task;
     }
+
+    private static Action<Action> Do(Action request) => done => (request + done)();
 }

@@ -3,8 +3,6 @@ namespace Swim.Host;
 /// <content>The operations of a running node.</content>
 public sealed partial class SwimNode
 {
-    private volatile bool _hasRejoined;
-
     /// <summary>
     /// Waits until the local member knows another active member for the first time. It keeps waiting while
     /// the member is alone.
@@ -16,17 +14,17 @@ public sealed partial class SwimNode
         _readers.FirstActive.WaitAsync(cancellationToken);
 
     /// <summary>
-    /// Waits until the local member has finished joining (<see cref="IsJoining"/>), and then up to three
-    /// probe periods for the cluster's tags and shared state.
+    /// Waits until the local member has finished joining (<see cref="IsJoining"/>), and has the
+    /// cluster's tags and shared state.
     /// </summary>
     /// <remarks>
     /// Unlike <see cref="WaitUntilActiveAsync"/>, this also completes for a member that is alone.
-    /// After <see cref="RejoinAsync"/>, it waits for the state again.
+    /// It waits while the state keeps arriving, and ends with a warning in the log if nothing arrives for
+    /// <see cref="SwimNodeOptions.AloneAfter"/>. After <see cref="RejoinAsync"/>, it waits for the state again.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
-        WaitForLifeAsync(life => life.HasJoined && !(_hasRejoined && life.IsFetching))
-            .WaitAsync(cancellationToken);
+        WaitForLifeAsync(life => life.HasState).WaitAsync(cancellationToken);
 
     /// <summary>
     /// Yields membership events, such as a member joining or failing. The first item has no event, and
@@ -78,8 +76,8 @@ public sealed partial class SwimNode
     /// <see cref="RejoinAsync"/> joins again.
     /// </summary>
     /// <remarks>
-    /// The call ends when a member that stays has confirmed the leave, the shared state and the events, and
-    /// after <see cref="SwimNodeOptions.LeaveTimeout"/> at the latest.
+    /// The call ends when a member that stays has confirmed the leave, the shared state and the events, or
+    /// when none has confirmed anything for <see cref="SwimNodeOptions.LeaveTimeout"/>.
     /// The node keeps running, but only answers pings and announcements, with its own Down record.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
@@ -108,7 +106,7 @@ public sealed partial class SwimNode
     /// <exception cref="SwimException"><see cref="SwimError.NotUndead"/>: the node is not Defunct.</exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
     public Task RejoinAsync(CancellationToken cancellationToken = default) =>
-        _loop.InvokeAsync(Rejoin, cancellationToken);
+        _loop.InvokeAsync(Stop.Rejoin, cancellationToken);
 
     /// <summary>
     /// Changes the protocol parameters of the running node. <see cref="SwimConfig.CanBecome"/> says which
@@ -146,11 +144,5 @@ public sealed partial class SwimNode
         }
 
         return _loop.InvokeAsync(() => Instance.SetConfig(config), cancellationToken);
-    }
-
-    private void Rejoin()
-    {
-        Stop.Rejoin();
-        _hasRejoined = true;
     }
 }

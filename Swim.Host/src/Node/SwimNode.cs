@@ -249,14 +249,18 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
     /// <summary>
     /// Stops the node. Unless <see cref="SwimNodeOptions.LeaveOnDispose"/> is false, it first leaves the
-    /// cluster, hands over its shared state and events, and delivers its pending messages, which takes at most
-    /// <see cref="SwimNodeOptions.LeaveTimeout"/>.
+    /// cluster, hands over its shared state and events, and delivers its pending messages. That takes
+    /// <see cref="SwimNodeOptions.LeaveTimeout"/> at most, unless another member is still confirming data.
     /// </summary>
-    public ValueTask DisposeAsync() => new(Stop.DisposeAsync());
+    public ValueTask DisposeAsync() => new(Stop.DisposeAsync(CancellationToken.None));
 
     /// <inheritdoc cref="NodeReaders.WaitAsync"/>
     internal Task WaitForLifeAsync(Func<Life, bool> holds) =>
         _readers.WaitAsync(Member.Life, _loop.Post, holds);
+
+    /// <summary>Waits for the join and for the tags of the others, but not for the long values of the state.</summary>
+    internal Task WaitForTagsAsync() =>
+        WaitForLifeAsync(life => life.HasJoined && !_parts.Handovers.Doubt.AwaitsSync(life));
 
     private async Task CloseAsync(CancellationToken limit)
     {

@@ -6,14 +6,17 @@ internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
     /// <summary>For an extension to finish its work, unless it has its own limit.</summary>
     public TimeSpan Extension => LeaveTimeout;
 
-    /// <summary>For the round that serves members of earlier releases, which delays the leave.</summary>
+    /// <summary>For the round that serves members of earlier releases, which delays the leave. Only a transfer that advances takes longer.</summary>
     public TimeSpan RoundBeforeLeave => LeaveTimeout / 2;
 
     /// <summary>For a busy loop to announce the leave, once it has been told to hurry.</summary>
     public TimeSpan Announcement => LeaveTimeout / 2;
 
-    /// <summary>For the handover of the leave, or of a later write. The rest of a disposal is for the log and the files.</summary>
+    /// <summary>For a handover to make any progress. Its whole time has no limit but the host's.</summary>
     public TimeSpan Handover => 0.9 * LeaveTimeout;
+
+    /// <summary>For that progress, before the member sends its newest items to silent members without waiting for an answer.</summary>
+    public TimeSpan LastOffer => Handover - Stall;
 
     /// <summary>For a successor to confirm something, before the member looks for another.</summary>
     public TimeSpan Stall => LeaveTimeout / 4;
@@ -21,8 +24,11 @@ internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
     /// <summary>For the row in each table of seeds to be removed.</summary>
     public TimeSpan SeedRow => LeaveTimeout;
 
-    /// <summary>For all steps of a node's disposal together.</summary>
+    /// <summary>For all steps of a node's disposal together, except for a handover that advances.</summary>
     public TimeSpan Disposal => LeaveTimeout;
+
+    /// <summary>For the log and the files, after a handover has taken the rest of a disposal.</summary>
+    public TimeSpan Closing => LeaveTimeout - Handover;
 
     /// <summary>For the extensions within a disposal. The other half is for the farewell.</summary>
     public TimeSpan LastWork => LeaveTimeout / 2;

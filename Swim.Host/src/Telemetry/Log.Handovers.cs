@@ -8,7 +8,7 @@ internal static partial class Log
     [LoggerMessage(
         64,
         LogLevel.Warning,
-        "This member has waited {Time} for the cluster's tags and shared state, and now continues without all of them. {Missing}. Check that TCP is open between the members"
+        "This member has waited {Time} for the cluster's tags and shared state, and now continues without all of them. {Missing}. Check the network between the members"
     )]
     public static partial void JoinIncomplete(ILogger logger, TimeSpan time, string missing);
 

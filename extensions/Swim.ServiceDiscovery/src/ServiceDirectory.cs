@@ -185,7 +185,7 @@ internal sealed class ServiceDirectory : IDisposable
     }
 
     private Task WaitForJoinAsync() =>
-        _cluster.WaitWhileJoiningAsync(_stopping.Token).WaitAsync(MaxWaitForJoin, _clock);
+        _cluster.WaitForTagsAsync(_stopping.Token).WaitAsync(MaxWaitForJoin, _clock);
 
     /// <summary>The time counts from the start of the member, which may have been long before the first lookup.</summary>
     private TimeSpan TimeForLateMembers()

@@ -31,7 +31,11 @@ internal static class Exemptions
     // Shared state
     public static readonly Exemption UnconfirmedData = new(
         "docs/sharing.md",
-        "A crash or a network fault can lose what only the affected members had, and can delay what the others have."
+        "An acknowledged write is lost only if every member that had it crashed, or stayed out of reach until its stop ran out of time."
+    );
+    public static readonly Exemption EventsInFaults = new(
+        "docs/sharing.md",
+        "A crash or a network fault can keep an event or a leave from some members."
     );
     public static readonly Exemption WritesByClock = new(
         "docs/sharing.md",

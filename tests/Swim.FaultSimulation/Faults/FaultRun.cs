@@ -182,7 +182,7 @@ internal sealed class FaultRun
             {
                 injected.RecoveredAt = injected.Until;
             }
-            else if (isOver && Fleet.IsWhole && !Fleet.HasStoppingInstanceApart && !IsUnrefuted(injected))
+            else if (isOver && Fleet.IsWhole && !IsUnrefuted(injected))
             {
                 injected.RecoveredAt = Cluster.Seconds;
             }

@@ -6,6 +6,7 @@ internal sealed class Fleet(FaultRun run)
     /// <summary>How long a stop waits for another instance to be ready, before it is called off.</summary>
     public const double ReadinessSeconds = 0.9;
 
+    private const double RolloutSeconds = 60;
     private const string SeedName = "instances";
     private const double DetectionSeconds = 8;
     private const double NewsSeconds = 2;
@@ -32,18 +33,6 @@ internal sealed class Fleet(FaultRun run)
             return machines.TrueForAll(one => one.Sees(machines.Where(other => other != one)));
         }
     }
-
-    /// <summary>
-    /// Whether an instance has begun to stop while it held a running one Down, or knew none of them. The partition can last until that instance
-    /// ends (R17.9).
-    /// </summary>
-    public bool HasStoppingInstanceApart =>
-        Running.Exists(one =>
-            one.IsStopping
-            && Serving.ConvertAll(other => one.Member.Snapshot.StandingOf(other.Identity))
-                is [_, ..] standings
-            && (standings.Contains(Standing.Silent) || !standings.Contains(Standing.Active))
-        );
 
     /// <summary>When the last of the first instances started; infinite until then.</summary>
     public double FormedAt { get; private set; } = double.PositiveInfinity;
@@ -100,7 +89,8 @@ internal sealed class Fleet(FaultRun run)
 
     public void Stop(VirtualProcess process, double finishSeconds)
     {
-        var giveUpAt = Cluster.Seconds + ReadinessSeconds;
+        var giveUpAt = Cluster.Seconds + (run.Scenario.IsPatient ? RolloutSeconds : ReadinessSeconds);
+        var slowAt = Cluster.Seconds + ReadinessSeconds;
         TryStop();
 
         void TryStop()
@@ -111,7 +101,7 @@ internal sealed class Fleet(FaultRun run)
             }
             else if (Cluster.Seconds < giveUpAt)
             {
-                Cluster.After(0.001, TryStop);
+                Cluster.After(Cluster.Seconds < slowAt ? 0.001 : 0.02, TryStop);
             }
         }
     }

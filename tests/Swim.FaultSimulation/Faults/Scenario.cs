@@ -33,6 +33,9 @@ internal sealed record Scenario(
     /// <summary>Whether an instance is stopped only while another is ready, as by an orchestrator with a readiness probe.</summary>
     public bool AwaitsReadiness { get; init; }
 
+    /// <summary>Whether such a stop waits for a minute, as a rollout does for an instance that fetches much state.</summary>
+    public bool IsPatient { get; init; }
+
     /// <summary>Whether it has only starts, stops, scaling and deployments, so that few exemptions apply.</summary>
     public bool IsOrdinaryDay { get; init; }
 

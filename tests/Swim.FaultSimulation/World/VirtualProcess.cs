@@ -57,7 +57,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         );
         Parts = new AssembledMember(options, world, Create);
         _stop = Context.Attach(new RefusingMember(this), _messages.Connect, CloseAsync);
-        Member.Life.When(life => life.HasJoined, () => Joined?.Invoke());
         Context.Start(cluster: null);
         Application = machine.Application?.StartAt(machine, this);
         Call(_ => { });
@@ -128,6 +127,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public double? StoppingSince { get; private set; }
 
     public double? EndedAt { get; private set; }
+    public bool HasEndedInOrder { get; private set; }
     public bool IsStopping => StoppingSince is not null;
     public bool IsPaused => _cluster.Ticks < _pausedUntil;
 
@@ -147,8 +147,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     public long PausedUntil => _pausedUntil;
 
-    /// <summary>Raised when the wait of <c>WaitWhileJoiningAsync</c> ends.</summary>
-    public event Action? Joined;
+    /// <summary>Raised for each shared item that is new here.</summary>
+    public event Action<SharedItem<NodeIdentity>>? Received;
 
     /// <summary>Raised when the process is killed, and the system closes its sockets.</summary>
     public event Action? Killed;
@@ -176,7 +176,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     }
 
     /// <summary>Ends as a node that is disposed: the member leaves first, and its extensions have only a part of the time for leaving.</summary>
-    public void DisposeNode() => Call(now => _ = _stop.DisposeAsync());
+    public void DisposeNode() => Call(now => _ = _stop.DisposeAsync(CancellationToken.None));
 
     /// <summary>Leaves as by <c>LeaveAsync</c>, and keeps running.</summary>
     public void Leave()
@@ -220,7 +220,11 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         Watched?.Invoke(new WatchedEvent(occurred, snapshot));
     }
 
-    public override void Delivered(SharedItem<NodeIdentity> item) => Keep(Items, item);
+    public override void Delivered(SharedItem<NodeIdentity> item)
+    {
+        Keep(Items, item);
+        Received?.Invoke(item);
+    }
 
     public override void Arrived(NodeIdentity source, SwimError refusal) => Opened?.Invoke(source, refusal);
 
@@ -291,11 +295,14 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         using var shutdown = new CancellationTokenSource(Leaving.MaxTime, Scheduler);
         await _stop.BeginAsync(this, shutdown.Token).ConfigureAwait(false);
         await Task.Delay(TimeSpan.FromSeconds(finishSeconds), Scheduler).ConfigureAwait(false);
-        await _stop.EndAsync(this).ConfigureAwait(false);
+        await _stop.EndAsync(this, shutdown.Token).ConfigureAwait(false);
     }
 
     private Task CloseAsync(CancellationToken limit)
     {
+        // A node ends its loop, so a handover that is cut short says so.
+        HasEndedInOrder = IsRunning;
+        Call(now => Member.Request(now, Member.Stop));
         Kill();
         return Task.CompletedTask;
     }

@@ -36,7 +36,7 @@ public sealed class LifeTests
     [Fact]
     public void A_member_has_joined_when_it_neither_seeks_nor_holds_its_writes()
     {
-        var fetching = Seeking.ReleaseWrites().Meet(isInFirstSync: true);
+        var fetching = Seeking.ReleaseWrites().Meet(joins: true);
 
         Assert.False(Seeking.ReleaseWrites().HasJoined);
         Assert.False(Seeking.Become(LifeStage.Alone).HasJoined);
@@ -50,7 +50,7 @@ public sealed class LifeTests
     [InlineData(false)]
     public void A_member_that_has_acted_alone_fetches_only_if_it_joins_another(bool joins)
     {
-        var life = Seeking.Become(LifeStage.Alone).ReleaseWrites().Meet(isInFirstSync: joins);
+        var life = Seeking.Become(LifeStage.Alone).ReleaseWrites().Meet(joins);
 
         Assert.Equal((joins, true), (life.IsFetching, life.HasJoined));
     }

@@ -16,12 +16,18 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
     private const int MaxSources = 256;
     private const int MaxWaiting = 2 * SharedItem.MaxItems;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+    private const int MaxDoublings = 3;
+
+    private static readonly TimeSpan FirstTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<NodeIdentity, Source> _sources = [];
+    private int _doublings;
 
-    /// <summary>Is called when a member has not sent contents in time. A later sync brings their notices again.</summary>
-    public Action<NodeIdentity>? Abandoned { get; set; }
+    /// <summary>
+    /// After this time without any content, the requests count as lost, and a later sync brings their notices again. It grows, because on a slow
+    /// link a repeated request would only delay the other contents.
+    /// </summary>
+    private TimeSpan Timeout => FirstTimeout * (1 << _doublings);
 
     /// <summary>How many contents this member still expects from another.</summary>
     public int CountOf(NodeIdentity peer) =>
@@ -64,6 +70,15 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
 
     public override void Delivered(SharedItem<NodeIdentity> item) => DueAt = _sources.Count > 0 ? 0 : DueAt;
 
+    /// <summary>A request that has found no stream is not worth waiting for.</summary>
+    public override void Noticed(Finding finding)
+    {
+        if (finding is Finding.StreamFailed failed)
+        {
+            _sources.Remove(failed.Member);
+        }
+    }
+
     public override void Tick()
     {
         var data = member.Snapshot.Data;
@@ -78,7 +93,7 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
             if (member.Clock.Now >= source.Until || member.IsDefunct)
             {
                 _sources.Remove(peer);
-                Abandoned?.Invoke(peer);
+                _doublings = Math.Min(_doublings + 1, MaxDoublings);
                 continue;
             }
 
@@ -88,6 +103,7 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
             if (source.Asked.Count == 0)
             {
                 _sources.Remove(peer);
+                _doublings = 0;
             }
         }
     }

@@ -15,11 +15,17 @@ internal sealed class Departure(
     // The seeds of a member that has not joined yet may know it, although it does not know them.
     private readonly bool _tellsSeeds = member.Life.Now.Stage < LifeStage.Ready;
 
+    private HandoverTime _advancedAt = clock.Now;
+
     public UnconfirmedData Data => data;
 
     public HandoverClock Clock => clock;
 
-    public HandoverTime BeganAt { get; } = clock.Now;
+    /// <summary>How long no successor has confirmed anything. A pause of this member does not count.</summary>
+    public TimeSpan StalledFor => clock.GetElapsedTime(_advancedAt);
+
+    /// <summary>Whether the member had the cluster's state when it began to leave.</summary>
+    public bool WasReady { get; } = member.Life.Now.Stage == LifeStage.Ready;
 
     /// <summary>Whether the member has left without ever meeting another.</summary>
     public bool HasMetNobody { get; set; }
@@ -29,6 +35,8 @@ internal sealed class Departure(
 
     /// <summary>The seeds that a search asks.</summary>
     public AskedSeeds SeedsToTell => _tellsSeeds ? seeds() : AskedSeeds.None;
+
+    public void NoteProgress() => _advancedAt = clock.Now;
 
     /// <param name="question">Makes the request for a member.</param>
     public SuccessorSearch CreateSearch(Func<NodeIdentity, HandoverRequest> question) =>

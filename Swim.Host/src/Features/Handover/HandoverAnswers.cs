@@ -15,6 +15,7 @@ internal sealed class HandoverAnswers(
     // R18.4: so many unknown members can be introduced by handovers in one probe period.
     private const int MaxIntroductions = 64;
 
+    private readonly ItemPieces _pieces = new(member);
     private long _periodEndsAt;
     private int _introductions;
 
@@ -25,6 +26,17 @@ internal sealed class HandoverAnswers(
         if (request.Kind == HandoverKind.Take)
         {
             ExtendLeaves(packet.Updates, request.Body.ToArray());
+        }
+
+        if (
+            request is
+            {
+                Kind: HandoverKind.Status,
+                Body.Span: [> 0 and <= (byte)LeaverSign.HasHandedOver and var sign, ..]
+            }
+        )
+        {
+            joining.NoteSign(packet.Header.Source, (LeaverSign)sign);
         }
 
         if (!member.IsDefunct)
@@ -39,6 +51,10 @@ internal sealed class HandoverAnswers(
             HandoverKind.Status => new HandoverStatus(member.Snapshot.Data.Digest, joining.ReadyFor).Write(),
             HandoverKind.Compare => ItemComparison.Answer(member.Snapshot.Data, request.Body.Span),
             HandoverKind.Ages => AgeComparison.Answer(lifetimes, request.Body.Span),
+            HandoverKind.Take when packet.Items is [_, var piece] && ItemPieces.IsPiece(piece) =>
+            [
+                (byte)_pieces.Take(packet.Header.Source, piece),
+            ],
             _ => [],
         };
 
@@ -54,7 +70,7 @@ internal sealed class HandoverAnswers(
         else if (body.Length <= request.Body.Length)
         {
             var reply = request with { Role = member.Life.Now.ToRole(), Body = body };
-            sender.Reply(packet, reply.ToItem(packet.Items[0].Owner), route);
+            sender.Reply(packet, [reply.ToItem(packet.Items[0].Owner), .. ItemsFor(packet, request)], route);
         }
     }
 
@@ -144,6 +160,16 @@ internal sealed class HandoverAnswers(
         }
     }
 
+    private SharedItem<NodeIdentity>[] ItemsFor(Packet<NodeIdentity> packet, HandoverNote request) =>
+        request.Kind == HandoverKind.News && packet.Channel == PacketChannel.Stream && !member.IsDefunct
+            ? ItemNews.Answer(
+                member,
+                request,
+                packet.Items,
+                sender.RoomIn(PacketChannel.Stream, packet.Header.Source)
+            )
+            : [];
+
     /// <summary>R17.3: the table keeps an answer under the member that has asked, and only a stream shows that the request is that member's.</summary>
     private void SendWaitingAnswer(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)
     {
@@ -152,7 +178,7 @@ internal sealed class HandoverAnswers(
             && member.Snapshot.Data.Find(AnswerOf(packet.Header.Source, notice)) is { } waiting
         )
         {
-            sender.Reply(packet, AnswerOf(member.Identity, waiting), route);
+            sender.Reply(packet, [AnswerOf(member.Identity, waiting)], route);
         }
 
         static SharedItem<NodeIdentity> AnswerOf(NodeIdentity owner, SharedItem<NodeIdentity> item) =>

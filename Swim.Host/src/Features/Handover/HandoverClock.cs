@@ -15,11 +15,29 @@ internal readonly record struct HandoverTime(TimeSpan SinceStart)
 }
 
 /// <summary>The time of handovers. It keeps running when a test has stopped the member's clock, so that such a member still starts and stops.</summary>
-internal sealed class HandoverClock(TimeProvider running)
+/// <param name="loop">
+/// The member's clock, if the time in which the member's own loop stands still is not to count. The loop must then read this clock all the time.
+/// </param>
+internal sealed class HandoverClock(TimeProvider running, MemberClock? loop = null)
 {
-    private readonly long _startedAt = running.GetTimestamp();
+    private static readonly TimeSpan MaxStep = TimeSpan.FromMilliseconds(100);
 
-    public HandoverTime Now => new(running.GetElapsedTime(_startedAt));
+    private long _readAt = running.GetTimestamp();
+    private long _loopReadAt = loop?.Now ?? 0;
+    private HandoverTime _now;
+
+    public HandoverTime Now
+    {
+        get
+        {
+            var timestamp = running.GetTimestamp();
+            var step = running.GetElapsedTime(_readAt, timestamp);
+            var hasStoodStill = step > MaxStep && loop?.GetElapsedTime(_loopReadAt) > MaxStep;
+            _readAt = timestamp;
+            _loopReadAt = loop?.Now ?? 0;
+            return _now += hasStoodStill ? MaxStep : step;
+        }
+    }
 
     public HandoverTime After(TimeSpan wait) => Now + wait;
 

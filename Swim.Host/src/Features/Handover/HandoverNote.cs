@@ -18,7 +18,7 @@ internal enum HandoverKind : byte
     /// <summary>Asks for the answer to a query that waits for the sender (R17.3).</summary>
     Collect,
 
-    /// <summary>Asks for the members that have just changed (R17.9).</summary>
+    /// <summary>Asks for the members that have just changed, and for the items that the sender lacks (R17.9).</summary>
     News,
 }
 
@@ -34,6 +34,18 @@ internal enum HandoverRole : byte
 
     /// <summary>It takes nothing any more.</summary>
     Left,
+}
+
+/// <summary>R17.7: what a member that was ready and has left says in a request for the status, so that a joining member knows how long to wait.</summary>
+internal enum LeaverSign : byte
+{
+    None,
+
+    /// <summary>It has items that no member has confirmed.</summary>
+    IsHandingOver,
+
+    /// <summary>The receiver has confirmed all its items.</summary>
+    HasHandedOver,
 }
 
 internal static class HandoverRoles
@@ -87,7 +99,7 @@ internal sealed record HandoverNote(
     }
 }
 
-/// <summary>The body of a note of the kind <see cref="HandoverKind.Status"/>. A request has zeros, which make room for the reply.</summary>
+/// <summary>The body of a note of the kind <see cref="HandoverKind.Status"/>. A request has a <see cref="LeaverSign"/>, and zeros that make room for the reply.</summary>
 internal readonly record struct HandoverStatus(ulong Digest, TimeSpan ReadyFor)
 {
     public static HandoverStatus Read(ReadOnlyMemory<byte> body)

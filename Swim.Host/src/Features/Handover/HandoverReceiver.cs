@@ -22,6 +22,9 @@ internal sealed class HandoverReceiver(
     /// <summary>Gets each member that has answered with a TurnUndead.</summary>
     public required Action<NodeIdentity> Refused { get; init; }
 
+    /// <summary>Gets each packet of a sync or of a handover that may have items, before the core takes it.</summary>
+    public required Action<Packet<NodeIdentity>> Offered { get; init; }
+
     public bool TakesRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
         contents.Defers(destination, notices);
 
@@ -37,9 +40,16 @@ internal sealed class HandoverReceiver(
             return packet.Items is [var first, ..] && HandoverNote.Of(first) is not null;
         }
 
-        if (header.Kind == MessageKind.TurnUndead)
+        if (
+            header.Kind == MessageKind.SyncRecords
+            || (
+                header.Kind == MessageKind.SyncReply
+                && packet.Items is [var head, ..]
+                && HandoverNote.Of(head) is { Kind: HandoverKind.Take }
+            )
+        )
         {
-            Refused(header.Source);
+            Offered(packet);
         }
 
         _taken = HandlerOf(packet, runtime);
@@ -54,7 +64,7 @@ internal sealed class HandoverReceiver(
             _taken = CompletionOf(header.Source, packet.Items);
         }
 
-        _taken ??= doubt.HandlerOf(packet);
+        _taken ??= header.Kind == MessageKind.TurnUndead ? RefusalOf(header.Source) : doubt.HandlerOf(packet);
         return isTaken;
     }
 
@@ -65,6 +75,8 @@ internal sealed class HandoverReceiver(
         handle?.Invoke();
     }
 
+    private Action RefusalOf(NodeIdentity source) => () => Refused(source);
+
     private Action? HandlerOf(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)
     {
         var source = packet.Header.Source;
@@ -73,7 +85,10 @@ internal sealed class HandoverReceiver(
         {
             return note.Role == HandoverRole.None
                 ? () => answers.Answer(packet, note, route)
-                : () => Replied(new(source, note.Role, note.Number, note.Body));
+                : () =>
+                    Replied(
+                        new(source, note.Role, note.Number, note.Body) { Items = [.. packet.Items.Skip(1)] }
+                    );
         }
 
         if (EarlierReply.Of(packet) is { } reply)

@@ -6,7 +6,7 @@ internal enum RoundState
     /// <summary>It asks the known members whether they stay.</summary>
     Searching,
 
-    /// <summary>It also asks addresses at which a process may have started, because no known member has answered.</summary>
+    /// <summary>It also asks addresses at which a process may run, because no known member has answered.</summary>
     CallingLast,
 
     /// <summary>A successor confirms one request after another.</summary>
@@ -18,20 +18,25 @@ internal enum RoundState
     /// <summary>No member needs a handover.</summary>
     Needless,
 
-    /// <summary>Its time is up, or the only members that stay cannot take the data.</summary>
+    /// <summary>It has made no progress for its whole time, or the members that may stay cannot take the data.</summary>
     GivenUp,
 }
 
-/// <summary>One attempt of a leaving member to find a successor, and to transfer its unconfirmed data there.</summary>
+/// <summary>
+/// One attempt of a leaving member to find a successor, and to transfer its unconfirmed data there. If the successor stalls, the round tries a
+/// further one. It keeps the stalled transfer, because a link may be only slow, and a transfer that began anew each time would never end.
+/// </summary>
 internal abstract class HandoverRound
 {
-    private (Transfer Requests, SharedData<NodeIdentity> Data)? _transfer;
+    // If so many successors stall, the fault is likely to be this member's own. Each of them confirms something, which prolongs the stop.
+    private const int MaxAttempts = 3;
 
-    protected HandoverRound(HostedMember member, Departure departure, HandoverTime beganAt)
+    private readonly List<Attempt> _attempts = [];
+
+    protected HandoverRound(HostedMember member, Departure departure)
     {
         Member = member;
         Departure = departure;
-        BeganAt = beganAt;
         Search = departure.CreateSearch(QuestionFor);
     }
 
@@ -39,20 +44,20 @@ internal abstract class HandoverRound
 
     public bool IsOver => State >= RoundState.Confirmed;
 
+    /// <summary>Whether a transfer has begun, and its successor may still stay.</summary>
+    public bool HasSuccessor => _attempts.Count > 0;
+
     protected HostedMember Member { get; }
     protected Departure Departure { get; }
     protected SuccessorSearch Search { get; }
     protected UnconfirmedData Data => Departure.Data;
     protected StopTimes Times => new(Member.Options.LeaveTimeout);
     protected TimeSpan Patience => Times.Patience(Member.Options.Config.ProbeRtt);
-    protected TimeSpan Waited => Departure.Clock.GetElapsedTime(BeganAt);
 
     /// <summary>Data that was written before the first lookup of the seeds has ended waits for that lookup.</summary>
     protected bool HasAskedAll => Search.IsExhausted && (Departure.SeedsToTell.AreComplete || !Data.Any);
 
     protected abstract bool IsOutOfTime { get; }
-
-    private HandoverTime BeganAt { get; }
 
     /// <summary>Makes the request by which the search asks a member whether it stays.</summary>
     public abstract HandoverRequest QuestionFor(NodeIdentity other);
@@ -61,17 +66,30 @@ internal abstract class HandoverRound
     {
         Search.Take(reply);
 
-        if (_transfer?.Requests.Take(reply) == true && reply.Role == HandoverRole.Left)
+        if (_attempts.Find(one => one.Requests.Peer == reply.Sender)?.Requests.Take(reply) != true)
+        {
+            return;
+        }
+
+        if (reply.Role == HandoverRole.Left)
         {
             Search.Note(reply);
         }
+        else
+        {
+            Departure.NoteProgress();
+        }
     }
 
-    public void Advance() =>
+    public void Advance()
+    {
+        _attempts.RemoveAll(one => Search.HasFoundGone(one.Requests.Peer));
+        var advancing = _attempts.Find(one => !IsStalled(one)) ?? TryBeginTransfer();
         State =
             IsOutOfTime ? RoundState.GivenUp
-            : State == RoundState.Transferring || TryBeginTransfer() ? ContinueTransfer()
-            : ContinueSearch();
+            : advancing is null ? ContinueStalled() ?? ContinueSearch()
+            : Continue(advancing) ?? RoundState.Transferring;
+    }
 
     /// <summary>Whether the sender of this reply can take the data in this round.</summary>
     protected abstract bool IsAble(HandoverReply reply);
@@ -79,54 +97,84 @@ internal abstract class HandoverRound
     /// <summary>Adds to a transfer what the successor may lack.</summary>
     protected abstract void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor);
 
-    /// <summary>Takes a step without a successor, and returns the next state.</summary>
+    /// <summary>Takes a step while no transfer advances, and returns the next state.</summary>
     protected abstract RoundState ContinueSearch();
 
     /// <summary>Returns the state that follows a complete transfer.</summary>
     protected virtual RoundState AfterTransfer() => RoundState.Confirmed;
 
+    private bool IsStalled(Attempt attempt) =>
+        Departure.Clock.GetElapsedTime(attempt.Requests.AdvancedAt) >= Times.Stall;
+
     /// <summary>A ready member is preferred, because a joining member may not have found the rest of its cluster.</summary>
-    private bool TryBeginTransfer()
+    private Attempt? TryBeginTransfer()
     {
-        var able = Search.Found.Where(IsAble).OrderByDescending(reply => Data.Suits(reply.Sender)).ToList();
+        var able = Search
+            .Found.Where(reply =>
+                IsAble(reply) && !_attempts.Exists(one => one.Requests.Peer == reply.Sender)
+            )
+            .OrderByDescending(reply => Data.Suits(reply.Sender))
+            .ToList();
         var best = able.Find(reply => reply.Role != HandoverRole.Joining && Data.Suits(reply.Sender));
 
-        if ((best ?? (Search.HasSettled ? able.FirstOrDefault() : null)) is not { } successor)
+        if (
+            _attempts.Count == MaxAttempts
+            || (best ?? (Search.HasSettled ? able.FirstOrDefault() : null)) is not { } successor
+        )
         {
-            return false;
+            return null;
         }
 
-        _transfer = (Departure.CreateTransfer(successor.Sender), Member.Snapshot.Data);
-        Load(_transfer.Value.Requests, _transfer.Value.Data, successor);
-        return true;
+        var attempt = new Attempt(Departure.CreateTransfer(successor.Sender), Member.Snapshot.Data);
+        Load(attempt.Requests, attempt.Data, successor);
+        _attempts.Add(attempt);
+        Departure.NoteProgress();
+        return attempt;
     }
 
-    private RoundState ContinueTransfer()
+    /// <summary>Repeats the requests of the stalled transfers, and has the search find out whether their successors have ended.</summary>
+    private RoundState? ContinueStalled()
     {
-        var (requests, data) = _transfer!.Value;
-        var stays = Search.Found.Any(reply => reply.Sender == requests.Peer);
-
-        if (!stays || Departure.Clock.GetElapsedTime(requests.AdvancedAt) >= Times.Stall)
+        foreach (var attempt in _attempts.ToList())
         {
-            Search.Doubt(requests.Peer);
-            _transfer = null;
-            return RoundState.Searching;
+            if (Continue(attempt) is { } state)
+            {
+                return state;
+            }
+
+            if (Departure.Clock.HasReached(attempt.DoubtAt))
+            {
+                attempt.DoubtAt = Departure.Clock.After(Times.Stall);
+                Search.Doubt(attempt.Requests.Peer);
+            }
         }
 
-        requests.Advance();
+        return null;
+    }
 
-        if (!requests.IsDone)
+    /// <summary>Returns the next state if the transfer is complete.</summary>
+    private RoundState? Continue(Attempt attempt)
+    {
+        attempt.Requests.Advance();
+
+        if (!attempt.Requests.IsDone)
         {
-            return RoundState.Transferring;
+            return null;
         }
 
-        if (requests.Omitted is [var item, ..])
+        if (attempt.Requests.Omitted is [var item, ..])
         {
             Log.ItemNeedsStream(Member.Logger, item.Kind, PrintableText.Of(item.Key), item.Length);
         }
 
-        Data.Confirm(data);
-        _transfer = null;
+        Data.Confirm(attempt.Data);
+        _attempts.Clear();
         return AfterTransfer();
+    }
+
+    /// <param name="Data">The snapshot that the transfer hands over.</param>
+    private sealed record Attempt(Transfer Requests, SharedData<NodeIdentity> Data)
+    {
+        public HandoverTime DoubtAt { get; set; }
     }
 }

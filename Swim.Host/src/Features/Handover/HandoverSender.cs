@@ -13,6 +13,9 @@ internal sealed class HandoverSender(HostedMember member)
 {
     public const uint LastPlaces = 0xFFFF_0000;
 
+    // A member ignores an answer for which it has not asked.
+    private const string PaddingKey = SharedItem.ReservedPrefix + "padding";
+
     // As for syncs, a datagram stays within what every network with IPv6 carries.
     private const int MaxDatagramSize = 1200;
 
@@ -54,8 +57,7 @@ internal sealed class HandoverSender(HostedMember member)
         }
 
         var packet = PacketOf(peer, number, request);
-        var hasLongReply = request.Kind is HandoverKind.Collect or HandoverKind.News;
-        var channel = hasLongReply ? PacketChannel.Stream : ChannelFor(packet, DatagramSize);
+        var channel = request.NeedsStream ? PacketChannel.Stream : ChannelFor(packet, DatagramSize);
         Send(packet, channel, member.Runtime);
         return channel;
     }
@@ -63,9 +65,9 @@ internal sealed class HandoverSender(HostedMember member)
     /// <summary>Replies over the channel of a request.</summary>
     public void Reply(
         in Packet<NodeIdentity> request,
-        SharedItem<NodeIdentity> item,
+        SharedItem<NodeIdentity>[] items,
         ISwimRuntime<NodeIdentity> route
-    ) => Send(PacketOf(MessageKind.Items, request.Header.Source, null, [item], []), request.Channel, route);
+    ) => Send(PacketOf(MessageKind.Items, request.Header.Source, null, items, []), request.Channel, route);
 
     /// <summary>Replies to a request that came over a stream with a request of its own.</summary>
     public void Reply(NodeIdentity asker, HandoverRequest request, ISwimRuntime<NodeIdentity> route) =>
@@ -75,6 +77,34 @@ internal sealed class HandoverSender(HostedMember member)
     public void TellSeed(NodeIdentity seed) =>
         Send(
             PacketOf(MessageKind.Announce, seed, null, [], [Instance.OwnRecord]),
+            PacketChannel.Datagram,
+            member.Runtime
+        );
+
+    /// <summary>R16.3: asks the core of a member for its records and items from a place on, with a datagram of full length.</summary>
+    public void AskForPlaces(NodeIdentity peer, uint first)
+    {
+        var length = Math.Max(0, DatagramSize - Instance.SizeOf(PacketWith(0)));
+        Send(PacketWith(length), PacketChannel.Datagram, member.Runtime);
+
+        Packet<NodeIdentity> PacketWith(int padding) =>
+            PacketOf(
+                MessageKind.SyncReply,
+                peer,
+                SyncPart.OfRanges([true], first - 1, first - 1),
+                [new(SharedItemKind.Answer, PaddingKey, member.Identity, 0, padding, new byte[padding])],
+                []
+            );
+    }
+
+    /// <summary>Tells a member that it is Down here, as the core would.</summary>
+    public void TellDown(MemberRecord<NodeIdentity> record) =>
+        Send(
+            Packet.create(
+                HeaderOf(MessageKind.TurnUndead, record.Identity),
+                new[] { MemberRecord.down(record.Identity, record.Incarnation) },
+                ArraySegment<ReadOnlyMemory<byte>>.Empty
+            ),
             PacketChannel.Datagram,
             member.Runtime
         );

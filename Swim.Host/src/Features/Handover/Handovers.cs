@@ -7,16 +7,22 @@ namespace Swim.Host;
 /// <list type="bullet">
 /// <item>
 /// <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
-/// them, <see cref="ContentRequests"/> paces the long ones, and <see cref="MetadataDoubt"/> says whether tags may still be missing.
+/// them from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>.
+/// <see cref="ContentRequests"/> paces the long ones, which are <see cref="MissingItems"/> until then, and
+/// <see cref="MetadataDoubt"/> says whether tags may still be missing.
 /// </item>
 /// <item>
 /// <see cref="LeaveHandover"/> lets a member end when one that has not left has confirmed its leave and its items (R17.8). Each
 /// <see cref="LeaveRound"/> finds that successor with a <see cref="SuccessorSearch"/> and a <see cref="LastCall"/>, and gives it the
 /// <see cref="UnconfirmedData"/> and the <see cref="RecentLeaves"/>.
 /// </item>
-/// <item><see cref="NewsRequests"/> keeps a stopping member informed, from the <see cref="RecentChanges"/> of another (R17.9).</item>
 /// <item>
-/// They send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed.
+/// <see cref="NewsRequests"/> keeps a stopping member informed, from the <see cref="RecentChanges"/> and the <see cref="ItemNews"/> of another
+/// (R17.9). <see cref="SilentCalls"/> finds that member after a partition.
+/// </item>
+/// <item>
+/// They send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed, if need be by a
+/// <see cref="DatagramDetour"/>.
 /// <see cref="HandoverReceiver"/> takes the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
 /// </item>
 /// <item>The folder <c>Legacy</c> serves members of earlier releases, which have no handovers.</item>
@@ -30,7 +36,8 @@ namespace Swim.Host;
 /// <b>Threads and time.</b> All parts run on the loop. Requests are timed by the <see cref="HandoverClock"/>, and all else by the member's clock.
 /// </para>
 /// <para>
-/// <b>Invariants.</b> A member confirms no item after its own leave, so what it has confirmed is part of what it hands over itself. Each chain of
+/// <b>Invariants.</b> A handover ends on evidence, and a timer measures only the time without progress. If that ends it, the log says what is missing.
+/// A member confirms no item after its own leave, so what it has confirmed is part of what it hands over itself. Each chain of
 /// handovers therefore leads to members that leave later, and ends at one that stays. Repeating a request does no harm. No reply to a datagram is
 /// longer than its request (R18.4).
 /// </para>
@@ -46,12 +53,10 @@ internal sealed class Handovers
         Doubt = new(member);
         var contents = new ContentRequests(member, Sender);
         var changes = new RecentChanges(member, Sender);
-        var news = new NewsRequests(member, Sender);
         var joining = new JoinHandover(
             member,
             clock,
             Doubt,
-            contents,
             () => new StateFetch(member, Sender, clock, contents, lifetimes, seeds)
         );
         Leaving = new(
@@ -59,15 +64,25 @@ internal sealed class Handovers
             Sender,
             RecentLeaves,
             changes,
-            () => new Departure(member, Sender, clock, new UnconfirmedData(member, lifetimes), seeds)
+            () =>
+                new Departure(
+                    member,
+                    Sender,
+                    new HandoverClock(time, member.Clock),
+                    new UnconfirmedData(member, lifetimes),
+                    seeds
+                )
         );
+        var news = new NewsRequests(member, Sender, Leaving);
+        var calls = new SilentCalls(member, Sender, seeds, () => news.IsAnswered);
         var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, joining);
         var receiver = new HandoverReceiver(member, Sender, answers, contents, Doubt)
         {
             Replied = (Action<HandoverReply>)joining.Take + Leaving.Take + news.Take,
-            Refused = Leaving.NoteRefusal,
+            Refused = (Action<NodeIdentity>)Leaving.NoteRefusal + calls.AnswerRefusal,
+            Offered = joining.NoteOffered,
         };
-        Features = [receiver, RecentLeaves, contents, joining, Leaving, changes, news];
+        Features = [receiver, RecentLeaves, contents, joining, Leaving, changes, news, calls];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;

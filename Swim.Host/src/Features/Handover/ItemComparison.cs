@@ -17,14 +17,7 @@ internal static class ItemComparison
     )
     {
         var ranges = 1 << BitOperations.Log2((uint)Math.Clamp(room / sizeof(uint), 1, DigestModule.Ranges));
-        var writer = new FieldWriter(ranges * sizeof(uint));
-
-        foreach (var sum in data.Sums(ranges))
-        {
-            writer.WriteNumber((uint)sum);
-        }
-
-        return new(HandoverKind.Compare, writer.ToArray()) { Replied = Read };
+        return new(HandoverKind.Compare, WriteSums(data, ranges)) { Replied = Read };
 
         void Read(ReadOnlyMemory<byte> reply)
         {
@@ -33,17 +26,50 @@ internal static class ItemComparison
         }
     }
 
-    /// <summary>Returns a bit for each range, which is set if the sums are equal. An empty answer therefore asks for all items.</summary>
-    public static byte[] Answer(SharedData<NodeIdentity> data, ReadOnlySpan<byte> request)
+    public static byte[] WriteSums(SharedData<NodeIdentity> data, int ranges)
     {
-        var ranges = request.Length / sizeof(uint);
+        var writer = new FieldWriter(ranges * sizeof(uint));
+
+        foreach (var sum in data.Sums(ranges))
+        {
+            writer.WriteNumber((uint)sum);
+        }
+
+        return writer.ToArray();
+    }
+
+    /// <summary>Returns a bit for each range, which is set if the sums are equal. An empty answer therefore asks for all items.</summary>
+    public static byte[] Answer(SharedData<NodeIdentity> data, ReadOnlySpan<byte> sums)
+    {
+        var isEqual = Compare(data, sums);
+        var answer = new byte[(isEqual.Length + 7) / 8];
+        isEqual.CopyTo(answer, 0);
+        return answer;
+    }
+
+    /// <summary>Returns the items in the ranges whose sums differ from those of another member.</summary>
+    public static IEnumerable<SharedItem<NodeIdentity>> Differing(
+        SharedData<NodeIdentity> data,
+        ReadOnlySpan<byte> sums
+    )
+    {
+        var isEqual = Compare(data, sums);
+        return isEqual.HasAllSet()
+            ? []
+            : data.Items.Where(item => !isEqual[data.RangeOf(item, isEqual.Length)]);
+    }
+
+    /// <summary>Returns no bits if the sums are not those of a possible number of ranges.</summary>
+    private static BitArray Compare(SharedData<NodeIdentity> data, ReadOnlySpan<byte> sums)
+    {
+        var ranges = sums.Length / sizeof(uint);
 
         if (ranges > DigestModule.Ranges || !BitOperations.IsPow2(ranges))
         {
-            return [];
+            return new BitArray(0);
         }
 
-        var reader = new FieldReader(request);
+        var reader = new FieldReader(sums);
         var isEqual = new BitArray(ranges);
 
         foreach (var (range, sum) in data.Sums(ranges).Index())
@@ -51,8 +77,6 @@ internal static class ItemComparison
             isEqual[range] = reader.ReadNumber<uint>() == (uint)sum;
         }
 
-        var answer = new byte[(ranges + 7) / 8];
-        isEqual.CopyTo(answer, 0);
-        return answer;
+        return isEqual;
     }
 }

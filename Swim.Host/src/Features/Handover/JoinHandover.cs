@@ -1,15 +1,16 @@
+using Swim.Core;
+
 namespace Swim.Host;
 
 /// <summary>
 /// R17.7: takes a member from <see cref="LifeStage.Fetching"/> to <see cref="LifeStage.Ready"/>, and ends the wait of its writes (R16.4). A
-/// <see cref="StateFetch"/> does the work. Writes and readers wait for three probe periods. The health check waits for as long as items keep
-/// arriving, up to <c>AloneAfter</c>, because an orchestrator stops the old instances when it passes.
+/// <see cref="StateFetch"/> does the work. Writes wait for three probe periods. A member that may lack values stays Fetching while they keep
+/// arriving, and for <c>AloneAfter</c> beyond that, because an orchestrator stops the old instances when it is ready.
 /// </summary>
 internal sealed class JoinHandover(
     HostedMember member,
     HandoverClock clock,
     MetadataDoubt doubt,
-    ContentRequests contents,
     Func<StateFetch> createFetch
 ) : Feature
 {
@@ -24,10 +25,7 @@ internal sealed class JoinHandover(
 
     private StateFetch? _fetch;
     private long _beganAt;
-    private long _arrivedAt;
     private HandoverTime _readyAt;
-    private bool _hasNewState;
-    private bool _hasWarned;
 
     public override bool IsPolled => _fetch is not null;
 
@@ -54,21 +52,28 @@ internal sealed class JoinHandover(
         }
     }
 
-    public override void Delivered(SharedItem<NodeIdentity> item) =>
-        _hasNewState |= item.Kind == SharedItemKind.State;
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (occurred.Kind == SwimEventKind.MemberDown)
+        {
+            _fetch?.Sources.NoteDown(occurred.Identity);
+        }
+    }
+
+    public override void Delivered(SharedItem<NodeIdentity> item) => _fetch?.NoteArrived(item);
 
     public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
     {
-        if (_fetch is { } fetch && SigningCodec.HeaderOf(packet) is { } header)
+        if (_fetch is { } fetch)
         {
-            var isGossip = header.Kind == MessageKind.Items && channel == PacketChannel.Datagram;
-            _arrivedAt = _hasNewState && !isGossip ? member.Clock.Now : _arrivedAt;
-            fetch.FollowSync(answering: header.Kind == MessageKind.SyncRecords ? header.Source : null);
+            fetch.FollowSync();
             DueAt = 0;
         }
-
-        _hasNewState = false;
     }
+
+    public void NoteOffered(Packet<NodeIdentity> packet) => _fetch?.NoteOffered(packet);
+
+    public void NoteSign(NodeIdentity leaver, LeaverSign sign) => _fetch?.Sources.NoteSign(leaver, sign);
 
     public void Take(HandoverReply reply) => _fetch?.Take(reply);
 
@@ -80,56 +85,55 @@ internal sealed class JoinHandover(
             return;
         }
 
-        if (!member.Life.Now.IsFetching || fetch.TryComplete() || IsLastMember())
+        var waited = member.Clock.GetElapsedTime(_beganAt);
+
+        if (!member.Life.Now.IsFetching)
         {
             doubt.End();
-            End();
-            return;
+            End(missing: null);
         }
-
-        var waited = member.Clock.GetElapsedTime(_beganAt);
-        DueAt = member.Clock.After(Pace);
-
-        if (waited < PatiencePeriods * Period)
+        else if (fetch.TryComplete())
         {
-            return;
+            doubt.End();
+            End(fetch.DescribeMissing(hasGivenUp: false));
         }
-
-        if (!_hasWarned && fetch.DescribeMissing() is { } missing)
+        else if (waited < PatiencePeriods * Period)
         {
-            _hasWarned = true;
-            Log.JoinIncomplete(member.Logger, PatiencePeriods * Period, missing);
+            DueAt = member.Clock.After(Pace);
         }
-
-        member.Life.ReleaseWrites();
-
-        if (member.Clock.GetElapsedTime(_arrivedAt) >= Period || waited >= member.Options.AloneAfter)
+        else if (
+            fetch.StalledFor < Period
+            || (fetch.MayLackValues && fetch.StalledFor < member.Options.AloneAfter)
+        )
         {
-            End();
+            DueAt = member.Clock.After(Pace);
+            member.Life.ReleaseWrites();
+        }
+        else
+        {
+            End(fetch.DescribeMissing(hasGivenUp: true));
         }
     }
-
-    /// <summary>Whether all other members have gone, and none is still handing its items over.</summary>
-    private bool IsLastMember() =>
-        member.Snapshot.Members.Count == 0
-        && member.Clock.GetElapsedTime(_arrivedAt) >= member.Options.Config.ProbeRtt;
 
     private void Begin()
     {
         _fetch = createFetch();
-        contents.Abandoned = _fetch.NoteAbandoned;
         _beganAt = member.Clock.Now;
-        _arrivedAt = member.Clock.Now;
-        _hasWarned = false;
         doubt.Begin();
         DueAt = 0;
     }
 
-    private void End()
+    /// <param name="missing">What the member lacks; null for nothing.</param>
+    private void End(string? missing)
     {
+        if (missing is not null)
+        {
+            var waited = member.Clock.GetElapsedTime(_beganAt);
+            Log.JoinIncomplete(member.Logger, TimeSpan.FromSeconds(Math.Round(waited.TotalSeconds)), missing);
+        }
+
         _readyAt = clock.Now;
         _fetch = null;
-        contents.Abandoned = null;
 
         if (member.Life.Now.IsFetching)
         {

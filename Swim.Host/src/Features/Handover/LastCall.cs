@@ -2,8 +2,8 @@ namespace Swim.Host;
 
 /// <summary>
 /// Looks for processes that a leaving member does not know, before it concludes that it is the last. It gets no gossip after its leave, so a
-/// deployment may have replaced all members that it knows. And a member that has restarted without a seed waits to be found. So it asks its seeds
-/// and the addresses of recent leaves. A process that answers enters its table.
+/// deployment may have replaced all members that it knows. And a member that has restarted without a seed waits to be found. So it asks its seeds,
+/// the members that it holds Down, and the addresses of recent leaves. A process that answers enters its table.
 /// </summary>
 /// <param name="departed">The members that have left lately.</param>
 /// <param name="search">Knows the members that this round has already found gone.</param>
@@ -32,6 +32,12 @@ internal sealed class LastCall(
     /// <summary>Whether no address has a process that stays, or the wait for the silent addresses has expired.</summary>
     public bool IsOver => _silent is not null && (_silent.Count == 0 || clock.Now >= _endsAt);
 
+    /// <summary>Whether an address has stayed silent, and nothing shows that its process has left or ended.</summary>
+    public bool HasUnexplainedSilence =>
+        _silent?.Any(address =>
+            !member.Snapshot.TryGetMember(address, out var known) || SilentCalls.IsSilent(member, known)
+        ) == true;
+
     public void Take(HandoverReply reply)
     {
         if (reply.Role == HandoverRole.Left)
@@ -52,7 +58,14 @@ internal sealed class LastCall(
         if (_silent is null && (seeds().AreComplete || clock.Now >= _lookupEndsAt))
         {
             var former = departed.Select(one => NodeIdentity.Unknown(one.EndPoint));
-            _silent = [.. seeds().Addresses.Union(former).Where(MayHaveProcess).Take(MaxAsked)];
+            _silent =
+            [
+                .. seeds()
+                    .Addresses.Union(SilentCalls.AddressesOfSilent(member))
+                    .Union(former)
+                    .Where(MayHaveProcess)
+                    .Take(MaxAsked),
+            ];
             _endsAt = clock.After(patience);
         }
 

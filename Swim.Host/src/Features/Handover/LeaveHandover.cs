@@ -6,6 +6,7 @@ namespace Swim.Host;
 /// <item>A member with data begins with a <see cref="RoundBeforeLeave"/>, for members of earlier releases.</item>
 /// <item>The <see cref="LeaveRound"/> after the leave hands over the leave itself, the recent leaves of others, and all data.</item>
 /// <item>While the application stops, a further <see cref="LeaveRound"/> follows each of its writes.</item>
+/// <item>If a round fails meanwhile, further ones follow, because they cost the stop no time. The log names the data only when the stop ends.</item>
 /// </list>
 /// </summary>
 internal sealed class LeaveHandover(
@@ -26,10 +27,20 @@ internal sealed class LeaveHandover(
 
     private Departure? _departure;
     private HandoverRound? _round;
+
+    // When to repeat a round that has failed. It stays set during that repetition, which does not delay the end of a stop.
+    private long? _retryAt;
+    private int _steps;
     private Action? _left;
     private Action? _done;
 
     public override bool IsPolled => _round is not null;
+
+    /// <summary>Counts the steps of its rounds, which show that the loop works. Any thread may read it.</summary>
+    public int Steps => Volatile.Read(ref _steps);
+
+    /// <summary>Whether the member had the cluster's state when it began to leave.</summary>
+    public bool WasReady => _departure?.WasReady == true;
 
     /// <summary>Begins to leave, unless the member has begun already.</summary>
     /// <param name="isStopping">Whether the application stops, and may still write until <see cref="MemberLife.EndStop"/>.</param>
@@ -80,6 +91,24 @@ internal sealed class LeaveHandover(
         }
     }
 
+    /// <summary>Announces the leave now, unless that would end a transfer that no other member can take.</summary>
+    public void HurryUnlessNeeded()
+    {
+        if (_round is RoundBeforeLeave { IsNeeded: false })
+        {
+            Leave(_departure!);
+        }
+    }
+
+    /// <inheritdoc cref="UnconfirmedData.Adopt"/>
+    public void Adopt(SharedItem<NodeIdentity>[] items)
+    {
+        if (items.Length > 0)
+        {
+            _departure?.Data.Adopt(items);
+        }
+    }
+
     public void Take(HandoverReply reply) => _round?.Take(reply);
 
     public void NoteRefusal(NodeIdentity other) => (_round as LeaveRound)?.Refusals.Note(other);
@@ -91,7 +120,10 @@ internal sealed class LeaveHandover(
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (
-            occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed
+            occurred.Kind
+                is SwimEventKind.MemberUp
+                    or SwimEventKind.MemberRenamed
+                    or SwimEventKind.MemberRefuted
             && member.Life.Now.IsFinishing
         )
         {
@@ -103,24 +135,47 @@ internal sealed class LeaveHandover(
     {
         if (finding is Finding.WroteLate)
         {
+            // A write after a failure gets the whole time of a round.
+            if (_retryAt is not null)
+            {
+                _retryAt = null;
+                _departure!.NoteProgress();
+            }
+
             BeginLateRound();
         }
     }
 
-    /// <summary>A member that rejoins keeps its items, so its handover ends.</summary>
+    /// <summary>A member that rejoins keeps its items, so its handover ends. The end of a stop does not wait for a repetition that has found nobody.</summary>
     public override void LifeChanged(Life before, Life after)
     {
         if (before.IsDefunct && after.Stage <= LifeStage.Ready)
         {
             _departure = null;
+            _retryAt = null;
             SetRound(null);
+        }
+        else if (
+            before.IsFinishing
+            && !after.IsFinishing
+            && _retryAt is not null
+            && _round?.HasSuccessor != true
+        )
+        {
+            GiveUp(_departure!.Data);
         }
     }
 
     public override void Tick()
     {
+        if (member.Clock.Now >= _retryAt)
+        {
+            BeginLateRound();
+        }
+
         if (_round is { } round)
         {
+            Interlocked.Increment(ref _steps);
             var wasTransferring = round.State == RoundState.Transferring;
             round.Advance();
             DueAt = wasTransferring && round.State != RoundState.Transferring ? 0 : member.Clock.After(Pace);
@@ -131,6 +186,7 @@ internal sealed class LeaveHandover(
             }
         }
 
+        DueAt = _round is null ? Math.Min(DueAt, _retryAt ?? MemberClock.Never) : DueAt;
         CallBack();
     }
 
@@ -150,6 +206,11 @@ internal sealed class LeaveHandover(
         {
             Leave(departure);
         }
+        else if (ended.State == RoundState.GivenUp && member.Life.Now.IsFinishing && departure.Data.Any)
+        {
+            SetRound(null);
+            _retryAt = member.Clock.After(member.Options.Config.ProbeRtt);
+        }
         else if (ended.State == RoundState.GivenUp)
         {
             GiveUp(departure.Data);
@@ -157,6 +218,7 @@ internal sealed class LeaveHandover(
         else
         {
             SetRound(null);
+            _retryAt = null;
 
             // The application may have written during the transfer.
             if (ended.State == RoundState.Confirmed)
@@ -192,17 +254,7 @@ internal sealed class LeaveHandover(
             return;
         }
 
-        var alive = member.Snapshot.Members.Where(one => one.Status == MemberStatus.Alive);
-        var newest = alive.OrderByDescending(one => one.Identity.Generation).Take(NamedNewcomers);
-        var round = new LeaveRound(
-            member,
-            sender,
-            leaves,
-            departure,
-            departure.BeganAt,
-            [.. newest, .. leaves.All]
-        );
-        SetRound(round);
+        var round = BeginRound(departure, isFirst: true);
 
         // Members that have just left get no gossip, and may still look for a successor.
         foreach (var other in leaves.Latest.Union(changes.Askers))
@@ -237,10 +289,36 @@ internal sealed class LeaveHandover(
 
     private void BeginLateRound()
     {
-        if (_round is null && _departure is { Data.Any: true } departure)
+        if (_round is not null)
         {
-            SetRound(new LeaveRound(member, sender, leaves, departure, departure.Clock.Now, []));
+            return;
         }
+
+        if (_departure is { Data.Any: true } departure)
+        {
+            departure.NoteProgress();
+            BeginRound(departure, isFirst: _retryAt is not null && departure.Data.IsAll);
+        }
+        else
+        {
+            _retryAt = null;
+        }
+    }
+
+    /// <param name="isFirst">Whether no successor has got the records of other members yet.</param>
+    private LeaveRound BeginRound(Departure departure, bool isFirst)
+    {
+        var alive = member.Snapshot.Members.Where(one => one.Status == MemberStatus.Alive);
+        var newest = alive.OrderByDescending(one => one.Identity.Generation).Take(NamedNewcomers);
+        var round = new LeaveRound(
+            member,
+            sender,
+            leaves,
+            departure,
+            isFirst ? [.. newest, .. leaves.All] : []
+        );
+        SetRound(round);
+        return round;
     }
 
     private void SetRound(HandoverRound? round)
@@ -251,16 +329,17 @@ internal sealed class LeaveHandover(
 
     private void GiveUp(UnconfirmedData data)
     {
-        if (data.Any)
+        if (data.Describe() is { } missing)
         {
-            Log.DataNotHandedOver(member.Logger, $"{data}");
-            data.Confirm(member.Snapshot.Data);
+            Log.DataNotHandedOver(member.Logger, missing);
         }
-        else
+        else if (!data.Any)
         {
             Log.LeaveUnconfirmed(member.Logger);
         }
 
+        data.Confirm(member.Snapshot.Data);
+        _retryAt = null;
         SetRound(null);
     }
 }

@@ -3,6 +3,8 @@ namespace Swim.Host;
 /// <summary>R17.8: the round of a member that has left. It hands over the leave itself, some records of others, and all unconfirmed data.</summary>
 internal sealed class LeaveRound : HandoverRound
 {
+    private const int OfferedMembers = 2;
+
     private readonly HandoverSender _sender;
     private readonly RecentLeaves _leaves;
     private readonly MemberRecord<NodeIdentity>[] _records;
@@ -14,10 +16,9 @@ internal sealed class LeaveRound : HandoverRound
         HandoverSender sender,
         RecentLeaves leaves,
         Departure departure,
-        HandoverTime beganAt,
         MemberRecord<NodeIdentity>[] records
     )
-        : base(member, departure, beganAt)
+        : base(member, departure)
     {
         _sender = sender;
         _leaves = leaves;
@@ -28,7 +29,10 @@ internal sealed class LeaveRound : HandoverRound
 
     public Refusals Refusals { get; }
 
-    protected override bool IsOutOfTime => Waited >= Times.Handover;
+    protected override bool IsOutOfTime => Departure.StalledFor >= Times.Handover;
+
+    /// <summary>A joining member waits for the first handover of a member that was ready, but not for its later writes.</summary>
+    private bool IsAwaited => Departure.WasReady && Data.IsAll && Data.Any;
 
     /// <summary>The question has as many records as fit, because that is all that an earlier release or another leaving member gets.</summary>
     public override HandoverRequest QuestionFor(NodeIdentity other)
@@ -39,7 +43,8 @@ internal sealed class LeaveRound : HandoverRound
             - HandoverRequest.Status.Body.Length
             - instance.SizeOf(instance.OwnRecord);
         var fitting = _records.TakeWhile(record => (room -= instance.SizeOf(record)) >= 0);
-        return HandoverRequest.Status with { Records = [.. fitting, instance.OwnRecord] };
+        var question = HandoverRequest.StatusWith(IsAwaited ? LeaverSign.IsHandingOver : LeaverSign.None);
+        return question with { Records = [.. fitting, instance.OwnRecord] };
     }
 
     public override void Take(HandoverReply reply)
@@ -54,16 +59,26 @@ internal sealed class LeaveRound : HandoverRound
     {
         transfer.AddRecords(_records, asked: QuestionFor(successor.Sender), _leaves.PeriodsLeft);
         Data.Load(transfer, data, successor);
+
+        if (IsAwaited && successor.Role == HandoverRole.Joining)
+        {
+            transfer.AddLast(HandoverRequest.StatusWith(LeaverSign.HasHandedOver));
+        }
     }
 
     protected override RoundState ContinueSearch()
     {
-        if (HasAskedAll || (!Data.Any && (Search.HasSettled || Search.HasLasted(Patience))))
+        if (
+            Data.Any
+                ? HasAskedAll && !HasSuccessor
+                : HasAskedAll || Search.HasSettled || Search.HasLasted(Patience)
+        )
         {
             return Conclude();
         }
 
         Search.Advance();
+        OfferToSilent();
 
         // Silent members may have been replaced together with their machines.
         return Search.HasLasted(Patience) ? CallLast() : RoundState.Searching;
@@ -72,14 +87,36 @@ internal sealed class LeaveRound : HandoverRound
     /// <summary>The search has found no successor. That is no fault if this is the last member, or if earlier releases have all that it has.</summary>
     private RoundState Conclude()
     {
-        var isUnsure = Data.Any && _lastCall.IsOver && Departure.MayMissCluster;
-
-        if (isUnsure || (Search.Found.Any() ? Data.Any : !Search.IsExhausted))
+        if (Search.Found.Any() ? Data.Any : !Search.IsExhausted)
         {
             return RoundState.GivenUp;
         }
 
-        return Data.Any && !_lastCall.IsOver ? CallLast() : RoundState.Needless;
+        if (Data.Any && !_lastCall.IsOver)
+        {
+            return CallLast();
+        }
+
+        var isUnsure = _lastCall.HasUnexplainedSilence || Departure.MayMissCluster;
+        return Data.Any && isUnsure ? RoundState.GivenUp : RoundState.Needless;
+    }
+
+    /// <summary>A member that is only paused finds these items in its sockets, even if this one has ended by then.</summary>
+    private void OfferToSilent()
+    {
+        var silent = Search.SilentMembers.Take(OfferedMembers);
+
+        if (Departure.StalledFor < Times.LastOffer || !silent.Any() || Data.TakeNewest() is not [_, ..] items)
+        {
+            return;
+        }
+
+        foreach (var other in silent)
+        {
+            var transfer = Departure.CreateTransfer(other);
+            transfer.AddItems(items, taken: _ => { });
+            transfer.SendBlindly();
+        }
     }
 
     private RoundState CallLast()

@@ -2,9 +2,11 @@ namespace Swim.Host;
 
 /// <summary>
 /// R17.9: keeps a member that has left informed while its application stops. Such a member gets no gossip, but its last requests still send
-/// messages and removals, and in a deployment their receivers have only just started.
+/// messages and removals, and in a deployment their receivers have only just started. They also read values and events,
+/// which <see cref="ItemNews"/> brings.
 /// </summary>
-internal sealed class NewsRequests(HostedMember member, HandoverSender sender) : Feature
+internal sealed class NewsRequests(HostedMember member, HandoverSender sender, LeaveHandover leaving)
+    : Feature
 {
     private const int RequestsInPeriod = 5;
 
@@ -12,10 +14,15 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender) :
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly List<NodeIdentity> _newcomers = [];
+    private readonly ItemNews _items = new(member, leaving.Adopt);
     private long _askAt = MemberClock.Never;
 
     // A member that has replied since the last request, and had not left.
     private NodeIdentity? _source;
+    private long _answeredUntil;
+
+    /// <summary>Whether a member that stays has just answered.</summary>
+    public bool IsAnswered => member.Clock.Now < _answeredUntil;
 
     private HandoverRequest Request => new(HandoverKind.News) { Records = [member.Instance.OwnRecord] };
 
@@ -24,6 +31,17 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender) :
         if (reply is not EarlierReply && reply.Role != HandoverRole.Left)
         {
             _source = reply.Sender;
+        }
+
+        if (reply.Role != HandoverRole.Left)
+        {
+            _answeredUntil = member.Clock.After(member.Options.Config.ProbeRtt);
+        }
+
+        if (member.Life.Now.IsFinishing && member.IsActive(reply.Sender) && _items.Take(reply))
+        {
+            _askAt = 0;
+            DueAt = 0;
         }
     }
 
@@ -81,14 +99,21 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender) :
     {
         if (_source is { } source && member.IsActive(source))
         {
-            sender.Send(source, 0, Request);
+            Ask(source);
         }
         else if (member.Snapshot.Members is { Count: > 0 } members)
         {
             var drawn = members[(int)(sender.DrawNumber() % members.Count)];
-            sender.Send(drawn.Identity, 0, Request);
+            Ask(drawn.Identity);
         }
 
         _source = null;
+    }
+
+    /// <summary>A member that has left before it was ready would get the events from before its start.</summary>
+    private void Ask(NodeIdentity other)
+    {
+        var number = sender.DrawNumber();
+        sender.Send(other, number, leaving.WasReady ? _items.AddQuestion(Request, number) : Request);
     }
 }

@@ -1,11 +1,13 @@
+using Swim.Core;
+
 namespace Swim.Host;
 
 /// <summary>
 /// R17.7: gets a joining member all items of a member that is ready.
 /// <para>
-/// The core syncs with the first member that answers, which may be joining itself. So this class asks that member whether it is ready, and after a
-/// moment also others. The fetch is complete after a sync that began when its peer was ready, once the contents of its notices and the ages
-/// of its values have arrived. If all members are new, the oldest becomes ready first.
+/// The core syncs with the first member that answers, which may be joining itself. A sync counts if it began when its peer was ready, and if
+/// all members are new, for the oldest. That sync fixes what this member must have, so later writes do not prolong the wait. The fetch is complete
+/// once the contents of its notices and the ages of the values have arrived. Further syncs ask for the contents that did not.
 /// </para>
 /// </summary>
 internal sealed class StateFetch(
@@ -17,93 +19,175 @@ internal sealed class StateFetch(
     Func<AskedSeeds> seeds
 )
 {
-    private const int AskedInTurn = 4;
+    // Other contents of the same peer may keep arriving, and hide that one request was lost.
+    private const int PeriodsOfLostRequest = 8;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
-
-    // For each member that has said that it is ready, the latest time from which it can have been.
-    private readonly Dictionary<NodeIdentity, HandoverTime> _readySince = [];
-    private readonly HashSet<NodeIdentity> _joining = [];
-    private readonly uint _number = sender.DrawNumber();
+    private readonly MissingItems _missing = new(member);
     private readonly HandoverTime _beganAt = clock.Now;
-
-    private Sync? _latest;
+    private readonly ulong _beganAtVersion = member.Clock.Generation;
+    private long _advancedAt = member.Clock.Now;
+    private FollowedSync? _latest;
     private Transfer? _ages;
-    private HandoverTime _askAt;
     private HandoverTime _retryAt;
-    private int _questions;
+    private int _attempts;
+    private bool _hasSyncThatCounts;
+    private bool _hadItemsOfReady;
 
-    private enum SyncState
-    {
-        Running,
-        Complete,
-        Failed,
-    }
+    public StateSources Sources { get; } = new(member, sender, clock);
+
+    /// <summary>How long nothing has arrived that the fetch needs.</summary>
+    public TimeSpan StalledFor => member.Clock.GetElapsedTime(_advancedAt);
+
+    /// <summary>Whether values may be missing, and not only tags or ages.</summary>
+    public bool MayLackValues => _missing.HasValues || !(_hasSyncThatCounts || _hadItemsOfReady);
 
     public void Take(HandoverReply reply)
     {
-        if (_ages?.Take(reply) == true || !reply.Answers(_number) || !IsActive(reply.Sender))
+        if (_ages?.Take(reply) == true)
+        {
+            NoteProgress();
+        }
+        else
+        {
+            Sources.Take(reply);
+        }
+    }
+
+    /// <summary>Notes a packet of a sync or of a handover, before the core takes it.</summary>
+    public void NoteOffered(Packet<NodeIdentity> packet)
+    {
+        if (
+            packet.Header.Kind == MessageKind.SyncRecords
+            && _latest?.Peer == packet.Header.Source
+            && Sources.IsActive(_latest.Peer)
+        )
+        {
+            _latest.Take(packet.Sync, packet.Channel);
+        }
+
+        if (_hasSyncThatCounts)
         {
             return;
         }
 
-        if (reply.Role == HandoverRole.Joining)
+        foreach (var item in packet.Items)
         {
-            _joining.Add(reply.Sender);
-        }
-        else if (reply.Role != HandoverRole.Left)
-        {
-            _readySince.TryAdd(reply.Sender, reply.ReadySince(clock.Now));
+            if (
+                _missing.Add(item)
+                || (
+                    item is { Kind: SharedItemKind.State, IsNotice: false }
+                    && member.Snapshot.Data.Lacks(item)
+                )
+            )
+            {
+                NoteProgress();
+            }
         }
     }
 
-    /// <summary>Notes that a sync of the core has begun or ended.</summary>
-    /// <param name="answering">The sender of the sync packet that has just arrived, if one has. A sync that ends without one has failed.</param>
-    public void FollowSync(NodeIdentity? answering)
+    /// <summary>While all active members are joining, the older values come by gossip from the one that gets a handover.</summary>
+    public void NoteArrived(SharedItem<NodeIdentity> item)
+    {
+        var isOlder = item.Kind == SharedItemKind.State && item.Version < _beganAtVersion;
+
+        if (_missing.Remove(item) || (isOlder && !_hasSyncThatCounts))
+        {
+            NoteProgress();
+        }
+    }
+
+    /// <summary>Notes that a sync of the core has begun, or has ended before it was complete.</summary>
+    public void FollowSync()
     {
         var isSyncing = member.Snapshot.TryGetSyncPeer(out var peer);
 
-        if (_latest is { State: SyncState.Running } running && (!isSyncing || peer != running.Peer))
+        if (!isSyncing || peer != _latest?.Peer)
         {
-            running.State = answering == running.Peer ? SyncState.Complete : SyncState.Failed;
+            _latest?.NoteEndOfCore();
         }
 
-        // The core begins further syncs by itself while contents are missing. They add nothing to one that suffices.
-        if (isSyncing && _latest?.State != SyncState.Running && !Suffices(_latest))
-        {
-            _latest = new Sync(peer, clock.Now);
-            _ages = null;
-        }
-    }
+        _hasSyncThatCounts = _hasSyncThatCounts || Counts(_latest);
 
-    public void NoteAbandoned(NodeIdentity peer)
-    {
-        if (_latest?.Peer == peer)
+        // The core begins further syncs by itself while contents are missing.
+        if (isSyncing && (_hasSyncThatCounts ? _latest?.Peer != peer : _latest?.IsRunning != true))
         {
-            _latest.LacksContents = true;
+            _latest = new(sender, clock, peer);
         }
     }
 
-    /// <summary>Takes the next step, and returns whether the member has all items.</summary>
+    /// <summary>Takes the next step, and returns whether the member has all that it can get.</summary>
     public bool TryComplete()
     {
-        FollowSync(answering: null);
+        FollowSync();
+        _hadItemsOfReady = _hadItemsOfReady || Sources.HasItemsOfReady;
 
-        if (!Suffices(_latest))
+        // A member without streams cannot get long contents.
+        if (_hasSyncThatCounts && !(_missing.Any && member.Options.Streams))
         {
-            AskWhoIsReady();
-            SyncAgain();
-            return false;
+            return TryCompareAges();
         }
 
-        if (contents.CountOf(_latest!.Peer) > 0)
+        if (!_hasSyncThatCounts)
         {
-            return false;
+            _latest?.Advance();
         }
 
-        if (_ages is null)
+        Sources.Ask(_latest?.Peer, needsAlternatives: _attempts > 1);
+        SyncAgain();
+        return HasNoSource();
+    }
+
+    /// <summary>Says what is missing at the end of the fetch, as a sentence for the log; null if there is no sign of a gap.</summary>
+    /// <param name="hasGivenUp">Whether a source may still exist.</param>
+    public string? DescribeMissing(bool hasGivenUp) =>
+        _missing.Describe()
+        ?? (
+            MayLackValues && !Sources.HasHandover && (hasGivenUp || Sources.HasLostItems)
+                ? "No sync with a ready member has completed, so any value may be missing"
+                : null
+        );
+
+    private void NoteProgress() => _advancedAt = member.Clock.Now;
+
+    private bool Counts(FollowedSync? sync) =>
+        sync is { IsComplete: true }
+        && (
+            Sources.WasReadyAt(sync.Peer, sync.BeganAt)
+            || (Sources.IsJoining(sync.Peer) && IsFirstOfNewCluster())
+        );
+
+    /// <summary>A seed or a member that has not answered yet may be ready, whatever its clock says, so it gets a moment.</summary>
+    private bool IsFirstOfNewCluster() =>
+        !Sources.Ready.Any()
+        && Sources.FindOldest() is { } oldest
+        && Sources.IsJoining(oldest)
+        && (Sources.HasHandover || member.Identity.IsOlderThan(oldest))
+        && (
+            clock.GetElapsedTime(_beganAt) >= member.Options.Config.ProbeRtt / 2
+            || (
+                seeds() is { AreComplete: true } asked
+                && asked.Addresses.All(member.IsActive)
+                && Sources.AreAllJoining
+            )
+        )
+        && !Sources.AwaitsAny(_missing.HasValues);
+
+    /// <summary>Whether no member can bring what is missing. A member of an earlier release that has left gets a moment to begin its handover.</summary>
+    private bool HasNoSource() =>
+        (_hasSyncThatCounts ? Sources.AreAllJoining : member.Snapshot.Members.Count == 0)
+        && !Sources.AwaitsAny(_missing.HasValues)
+        && (Sources.HasHandover || StalledFor >= member.Options.Config.ProbeRtt);
+
+    private bool TryCompareAges()
+    {
+        if (_ages is null || !Sources.IsActive(_ages.Peer))
         {
-            _ages = new Transfer(member, sender, clock, _latest.Peer);
+            if (Sources.Ready.Concat(Sources.Joining).Cast<NodeIdentity?>().FirstOrDefault() is not { } peer)
+            {
+                return true;
+            }
+
+            _ages = new Transfer(member, sender, clock, peer);
             _ages.AddAges(lifetimes, member.Snapshot.Data.Items);
         }
 
@@ -111,112 +195,38 @@ internal sealed class StateFetch(
         return _ages.IsDone;
     }
 
-    /// <summary>Returns null if nothing is known to be missing.</summary>
-    public string? DescribeMissing() =>
-        _latest switch
-        {
-            not { State: SyncState.Complete } => "No sync with another member has completed",
-            _ when _latest.LacksContents || contents.CountOf(_latest.Peer) > 0 =>
-                $"Values or tags of more than 1 KiB have not arrived from {_latest.Peer}",
-            _ when !Suffices(_latest) => $"It has only the state of {_latest.Peer}, which may be joining too",
-            _ => null,
-        };
-
-    private bool IsActive(NodeIdentity other) => member.Snapshot.StandingOf(other) == Standing.Active;
-
-    private NodeIdentity? FindOldest() =>
-        member.Snapshot.Members is { Count: > 0 } others
-            ? others
-                .Select(one => one.Identity)
-                .Aggregate((oldest, next) => next.IsOlderThan(oldest) ? next : oldest)
-            : null;
-
-    private bool Suffices(Sync? sync) =>
-        sync is { State: SyncState.Complete, LacksContents: false }
-        && IsActive(sync.Peer)
-        && (
-            _readySince.TryGetValue(sync.Peer, out var since)
-                ? since <= sync.BeganAt
-                : _joining.Contains(sync.Peer) && IsFirstOfNewCluster()
-        );
-
-    /// <summary>A seed or a member that has not answered yet may be ready, whatever its clock says, so it gets a moment.</summary>
-    private bool IsFirstOfNewCluster() =>
-        !_readySince.Keys.Any(IsActive)
-        && FindOldest() is { } oldest
-        && _joining.Contains(oldest)
-        && member.Identity.IsOlderThan(oldest)
-        && (
-            clock.GetElapsedTime(_beganAt) >= member.Options.Config.ProbeRtt / 2
-            || (
-                seeds() is { AreComplete: true } asked
-                && asked.Addresses.All(member.IsActive)
-                && member.Snapshot.Members.All(one => _joining.Contains(one.Identity))
-            )
-        );
-
-    private void AskWhoIsReady()
-    {
-        if (
-            !clock.HasReached(_askAt)
-            || _readySince.Keys.Any(IsActive)
-            || member.Snapshot.Members is not [_, ..] others
-        )
-        {
-            return;
-        }
-
-        // The oldest member may have crashed, so the others are asked in turn.
-        var inTurn = Enumerable
-            .Range(_questions * AskedInTurn, AskedInTurn)
-            .Select(turn => others[turn % others.Count].Identity);
-        NodeIdentity?[] asked =
-            _questions == 0 ? [_latest?.Peer ?? FindOldest()] : [_latest?.Peer, FindOldest(), .. inTurn];
-
-        foreach (var other in asked.OfType<NodeIdentity>().Distinct().Where(IsActive))
-        {
-            sender.Send(other, _number, HandoverRequest.Status);
-        }
-
-        _questions++;
-        _askAt = clock.After(_questions * FirstPause);
-    }
-
     private void SyncAgain()
     {
         var isBusy =
             _latest is { } latest
-            && IsActive(latest.Peer)
-            && (latest.State == SyncState.Running || contents.CountOf(latest.Peer) > 0);
-        var hasFailed = _latest is { State: SyncState.Failed } or { LacksContents: true };
+            && Sources.IsActive(latest.Peer)
+            && (
+                (_hasSyncThatCounts ? member.Snapshot.TryGetSyncPeer(out _) : latest.IsRunning)
+                || AreContentsOnTheirWay(latest.Peer)
+            );
+        var hasFailed = _hasSyncThatCounts || _latest is { IsRunning: false, IsComplete: false };
 
         if (isBusy || (hasFailed && !clock.HasReached(_retryAt)) || ChoosePeer() is not { } peer)
         {
             return;
         }
 
+        _attempts++;
         _retryAt = clock.After(member.Options.Config.ProbeRtt);
-        _latest = new Sync(peer, clock.Now);
-        _ages = null;
+        _latest = new(sender, clock, peer);
         member.Instance.SyncWith(peer, member.Runtime);
     }
 
-    /// <summary>Without a ready member, one sync with a joining member brings the members that it knows.</summary>
+    private bool AreContentsOnTheirWay(NodeIdentity peer) =>
+        contents.CountOf(peer) > 0 && StalledFor < PeriodsOfLostRequest * member.Options.Config.ProbePeriod;
+
+    /// <summary>The ready members take turns. Without one, a sync with a joining member brings the members that it knows.</summary>
     private NodeIdentity? ChoosePeer()
     {
-        var knowsMembers =
-            _latest is { State: SyncState.Complete, LacksContents: false } && IsActive(_latest.Peer);
-        return _readySince
-            .Keys.Concat(knowsMembers ? [] : _joining)
-            .Where(IsActive)
-            .Cast<NodeIdentity?>()
-            .FirstOrDefault();
-    }
-
-    private sealed record Sync(NodeIdentity Peer, HandoverTime BeganAt)
-    {
-        public SyncState State { get; set; }
-
-        public bool LacksContents { get; set; }
+        var knowsMembers = _latest is { IsComplete: true } && Sources.IsActive(_latest.Peer) && !_missing.Any;
+        var choices = Sources.Ready.ToList() is [_, ..] ready
+            ? ready
+            : [.. knowsMembers ? [] : Sources.Joining];
+        return choices.Count == 0 ? null : choices[_attempts % choices.Count];
     }
 }

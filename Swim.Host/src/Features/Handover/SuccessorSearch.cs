@@ -22,6 +22,9 @@ internal sealed class SuccessorSearch(
     // Each check of a port takes a socket.
     private const int MaxWindow = 128;
 
+    // The pause between two questions stops growing here, so that a short outage does not use up the time of a stop.
+    private const int MaxBackoff = 10;
+
     // A member that runs answers sooner within a local network.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan SilentRound = TimeSpan.FromMilliseconds(100);
@@ -41,6 +44,10 @@ internal sealed class SuccessorSearch(
 
     /// <summary>Whether every member has answered, left or ended.</summary>
     public bool IsExhausted => !Silent.Any() && !Unasked.Any();
+
+    /// <summary>The members that were asked and have not answered, without the seeds.</summary>
+    public IEnumerable<NodeIdentity> SilentMembers =>
+        Silent.Select(one => one.Identity).Where(one => !IsSeed(one));
 
     private IEnumerable<Candidate> Silent =>
         _asked.Values.Where(one => one.Reply is null && MayStay(one.Identity));
@@ -131,7 +138,7 @@ internal sealed class SuccessorSearch(
         }
 
         candidate.Sends++;
-        candidate.DueAt = clock.After(candidate.Sends * candidate.Sends * Grace);
+        candidate.DueAt = clock.After(Math.Min(candidate.Sends * candidate.Sends, MaxBackoff) * Grace);
     }
 
     /// <summary>A member that was asked, with the number of its question.</summary>

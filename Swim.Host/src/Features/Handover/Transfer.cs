@@ -3,6 +3,11 @@ namespace Swim.Host;
 /// <summary>
 /// Sends one member a series of requests, and repeats each until it is confirmed. The series has stages, and a stage begins when the one before
 /// it is confirmed. So the age of a value, for example, cannot overtake the value.
+/// <para>
+/// A stream may be only slow, and copies of long requests would make it slower. So when a stream is silent, an empty request follows the others.
+/// A stream keeps their order, so the confirmation of that marker shows that the requests before it were lost, and only then are they repeated.
+/// If the marker gets no answer either, their items also take a <see cref="DatagramDetour"/>.
+/// </para>
 /// </summary>
 internal sealed class Transfer(
     HostedMember member,
@@ -12,16 +17,33 @@ internal sealed class Transfer(
 )
 {
     // So many of the largest requests take half of the queue of a stream.
-    private const int Window = 4;
+    private const int MaxWindow = 8;
 
-    // The first requests of a stage are datagrams, because those need no connection, and also pass where TCP is blocked.
+    // A slow link must confirm one request within the time for which a leaving member waits.
+    private const int StreamRoom = SharedItem.MaxLength;
+
+    // The first requests of a stage are datagrams, because those need no connection. The rest takes a stream once a marker has passed.
     private const int MaxDatagrams = 32;
+
+    // The pause between the copies of a datagram stops growing here, so that a short outage does not use up the time of a stop.
+    private const int MaxBackoff = 4;
 
     private static readonly TimeSpan DatagramTimeout = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StreamTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly Queue<IEnumerator<HandoverRequest>> _stages = [];
     private readonly List<Pending> _pending = [];
+
+    // Datagrams have no congestion control, so each repetition halves the window, and each first copy that is confirmed widens it.
+    private int _window = MaxWindow;
+    private HandoverRequest? _last;
+    private Marker? _marker;
+    private HandoverTime _markAt;
+
+    // Since when requests have been on the stream without any confirmation there; null if none is.
+    private HandoverTime? _silentSince;
+    private bool _wantsStream;
+    private bool _hasStream;
 
     public NodeIdentity Peer => peer;
 
@@ -36,6 +58,9 @@ internal sealed class Transfer(
     public int DatagramRoom => sender.RoomIn(PacketChannel.Datagram, peer);
 
     public void Add(params IEnumerable<HandoverRequest> stage) => _stages.Enqueue(stage.GetEnumerator());
+
+    /// <summary>Sets the request that follows all stages, including those that a reply adds.</summary>
+    public void AddLast(HandoverRequest request) => _last = request;
 
     /// <summary>Omits the active members that an earlier request has named. Its leaves are repeated, because it could not say how old they are.</summary>
     public void AddRecords(
@@ -62,10 +87,13 @@ internal sealed class Transfer(
         );
 
     /// <summary>The newest items go first, because other members are least likely to have them. Those for datagrams precede those for a stream.</summary>
-    public void AddItems(IEnumerable<SharedItem<NodeIdentity>> items)
+    /// <param name="taken">Gets the items of each request that the peer has confirmed.</param>
+    public void AddItems(
+        IEnumerable<SharedItem<NodeIdentity>> items,
+        Action<SharedItem<NodeIdentity>[]> taken
+    )
     {
         var room = DatagramRoom;
-        var streamRoom = sender.RoomIn(PacketChannel.Stream, peer);
         var bySendable = items.ToLookup(item =>
             member.Options.Streams || member.Instance.SizeOf(item) <= room
         );
@@ -74,8 +102,12 @@ internal sealed class Transfer(
             .OrderBy(item => member.Instance.SizeOf(item) > room)
             .ThenByDescending(item => item.Version);
         Add(
-            Pack(ordered, member.Instance.SizeOf, index => RoomOf(index, streamRoom))
-                .Select(some => new HandoverRequest(HandoverKind.Take) { Items = some })
+            Pack(ordered, member.Instance.SizeOf, index => RoomOf(index, StreamRoom))
+                .Select(some => new HandoverRequest(HandoverKind.Take)
+                {
+                    Items = some,
+                    Replied = _ => taken(some),
+                })
         );
     }
 
@@ -83,29 +115,67 @@ internal sealed class Transfer(
     {
         var expiring = items.Where(item => lifetimes.RemainingOf(item.Key, item.Version) is not null);
         Add(
-            Pack(expiring, AgeComparison.SizeOf, index => RoomOf(index, SharedItem.MaxLength / 2))
+            Pack(expiring, AgeComparison.SizeOf, index => RoomOf(index, StreamRoom / 2))
                 .Select(some => AgeComparison.Request(lifetimes, some))
         );
     }
 
-    /// <summary>Returns whether the reply answers one of its requests.</summary>
+    /// <summary>Returns whether the reply answers one of its requests. A marker is none of them.</summary>
     public bool Take(HandoverReply reply)
     {
-        if (reply.Sender != peer || _pending.Find(one => reply.Answers(one.Number)) is not { } answered)
+        if (reply.Sender != peer)
         {
             return false;
         }
 
-        _pending.Remove(answered);
+        if (_marker is { } marker && reply.Answers(marker.Number))
+        {
+            marker.Preceding.ForEach(lost => lost.DueAt = clock.Now);
+            _marker = null;
+            _hasStream = true;
+            _silentSince = null;
+            return false;
+        }
+
+        if (_pending.Find(one => reply.Answers(one.Number)) is { } answered)
+        {
+            if (answered.IsOnStream)
+            {
+                _markAt = clock.After(StreamTimeout);
+                _silentSince = null;
+            }
+
+            Confirm(answered, reply);
+        }
+        else if (_pending.Find(one => one.Detour?.Take(reply) == true) is not { } detoured)
+        {
+            return false;
+        }
+        else if (detoured.Detour!.IsConfirmed)
+        {
+            Confirm(detoured, reply);
+        }
+
         AdvancedAt = clock.Now;
-        answered.Request.Replied?.Invoke(reply.Body);
         return true;
+    }
+
+    /// <summary>Sends each request once, and expects no confirmation.</summary>
+    public void SendBlindly()
+    {
+        while (_stages.TryDequeue(out var stage))
+        {
+            while (stage.MoveNext())
+            {
+                sender.Send(peer, 0, stage.Current);
+            }
+        }
     }
 
     /// <summary>Sends the requests that have room in the window, and repeats those that are overdue.</summary>
     public void Advance()
     {
-        while (_pending.Count < Window && _stages.TryPeek(out var stage))
+        while (_pending.Count < _window && _stages.TryPeek(out var stage))
         {
             if (stage.MoveNext())
             {
@@ -113,7 +183,7 @@ internal sealed class Transfer(
             }
             else if (_pending.Count == 0)
             {
-                _stages.Dequeue().Dispose();
+                EndStage();
             }
             else
             {
@@ -121,14 +191,12 @@ internal sealed class Transfer(
             }
         }
 
-        foreach (var pending in _pending.Where(one => one.DueAt <= clock.Now))
+        foreach (var pending in _pending.Take(_window).Where(one => one.DueAt <= clock.Now))
         {
-            var channel = sender.Send(peer, pending.Number, pending.Request);
-            pending.Sends++;
-            pending.DueAt = clock.After(
-                pending.Sends * (channel == PacketChannel.Stream ? StreamTimeout : DatagramTimeout)
-            );
+            Send(pending);
         }
+
+        WatchStream();
     }
 
     /// <summary>Divides things among packets. A thing that exceeds the room gets a packet of its own, which then takes a stream.</summary>
@@ -161,13 +229,93 @@ internal sealed class Transfer(
         }
     }
 
-    private int RoomOf(int index, int streamRoom) =>
-        index < MaxDatagrams || !member.Options.Streams ? DatagramRoom : streamRoom;
-
-    private sealed record Pending(uint Number, HandoverRequest Request)
+    private void Confirm(Pending pending, HandoverReply reply)
     {
+        _pending.Remove(pending);
+        _window = pending.Sends == 1 ? Math.Min(MaxWindow, _window + 1) : _window;
+
+        if (reply.Role != HandoverRole.Left)
+        {
+            pending.Request.Replied?.Invoke(reply.Body);
+        }
+    }
+
+    private void WatchStream()
+    {
+        var waiting = _pending.FindAll(one => one.IsOnStream);
+
+        if (clock.HasReached(_markAt) && (waiting.Count > 0 || (_wantsStream && !_hasStream)))
+        {
+            _marker ??= new(sender.DrawNumber(), waiting);
+            _markAt = clock.After(StreamTimeout);
+            sender.Send(peer, _marker.Number, new(HandoverKind.Take) { NeedsStream = true });
+        }
+
+        if (waiting.Find(one => one.Request.Items.Length > 0) is not { } first)
+        {
+            return;
+        }
+
+        _silentSince ??= clock.Now;
+
+        if (
+            clock.GetElapsedTime(_silentSince.Value) >= 2 * StreamTimeout
+            && member.Paths.PassesDatagrams(peer)
+        )
+        {
+            first.Detour ??= new(member, new Transfer(member, sender, clock, peer), first.Request.Items);
+            first.Detour.Advance();
+        }
+    }
+
+    private void EndStage()
+    {
+        _stages.Dequeue().Dispose();
+
+        if (_stages.Count == 0 && _last is { } last)
+        {
+            _last = null;
+            Add(last);
+        }
+    }
+
+    private void Send(Pending pending)
+    {
+        _window = pending.Sends++ == 0 ? _window : Math.Max(1, _window / 2);
+
+        if (sender.Send(peer, pending.Number, pending.Request) == PacketChannel.Datagram)
+        {
+            pending.DueAt = clock.After(Math.Min(pending.Sends, MaxBackoff) * DatagramTimeout);
+            return;
+        }
+
+        pending.DueAt = null;
+        _markAt = clock.After(StreamTimeout);
+    }
+
+    /// <summary>Short items stay in datagrams where TCP is blocked.</summary>
+    private int RoomOf(int index, int streamRoom)
+    {
+        _wantsStream |= index >= MaxDatagrams && member.Options.Streams;
+        return index >= MaxDatagrams && _hasStream ? streamRoom : DatagramRoom;
+    }
+
+    private sealed class Pending(uint number, HandoverRequest request)
+    {
+        public uint Number => number;
+
+        public HandoverRequest Request => request;
+
         public int Sends { get; set; }
 
-        public HandoverTime DueAt { get; set; }
+        /// <summary>When to send it; null while it is on a stream.</summary>
+        public HandoverTime? DueAt { get; set; } = default(HandoverTime);
+
+        public bool IsOnStream => DueAt is null;
+
+        public DatagramDetour? Detour { get; set; }
     }
+
+    /// <param name="Preceding">The requests that were on the stream before its first copy.</param>
+    private sealed record Marker(uint Number, List<Pending> Preceding);
 }

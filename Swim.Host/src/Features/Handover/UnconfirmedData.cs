@@ -1,16 +1,43 @@
 namespace Swim.Host;
 
-/// <summary>What a leaving member has, and no other member has confirmed. It is the difference between two snapshots, so it needs no list.</summary>
+/// <summary>What a leaving member has, and no other member has confirmed. It is the difference between two snapshots.</summary>
 internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
 {
     private const int MaxNamed = 5;
 
+    // The system of a paused process keeps about so much for it.
+    private const int MaxOfferedItems = 64;
+    private const int MaxOfferedBytes = 256 << 10;
+
+    // The items that a successor has, although its transfer is not complete. The log does not name them.
+    private readonly HashSet<SharedItem<NodeIdentity>> _placed = new(ReferenceEqualityComparer.Instance);
     private SharedData<NodeIdentity>? _confirmed;
+    private SharedData<NodeIdentity>? _offered;
+
+    /// <summary>Whether no member has confirmed anything yet.</summary>
+    public bool IsAll => _confirmed is null;
 
     public bool Any => ItemsOf(member.Snapshot.Data).Any() || BroadcastsOf(member.Snapshot.Data).Any();
 
     /// <summary>Notes that another member has all of this snapshot, or that the log has named it as lost.</summary>
-    public void Confirm(SharedData<NodeIdentity> data) => _confirmed = data;
+    public void Confirm(SharedData<NodeIdentity> data)
+    {
+        _confirmed = data;
+        _placed.Clear();
+    }
+
+    /// <summary>Takes items from a member that stays. They are handed back only together with other data, which does no harm.</summary>
+    public void Adopt(SharedItem<NodeIdentity>[] items)
+    {
+        var wasConfirmed = !Any;
+        Array.ForEach(items, item => member.Instance.Adopt(item, member.Runtime));
+        _placed.UnionWith(items.Select(member.Snapshot.Data.Find).OfType<SharedItem<NodeIdentity>>());
+
+        if (wasConfirmed)
+        {
+            Confirm(member.Snapshot.Data);
+        }
+    }
 
     /// <summary>Whether a member may get all of it, because the application's handler can exclude a member from custom broadcasts.</summary>
     public bool Suits(NodeIdentity other) =>
@@ -26,7 +53,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         {
             Add(ItemsOf(data));
         }
-        else if (HandoverStatus.Read(status.Body).Digest == data.Digest || !data.Items.Any())
+        else if (status.Digest == data.Digest || !data.Items.Any())
         {
             Add([]);
         }
@@ -37,24 +64,48 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
 
         void Add(IEnumerable<SharedItem<NodeIdentity>> items)
         {
+            _placed.UnionWith(ItemsOf(data).Except(items, _placed.Comparer));
+
             // Equal sums do not show that the receiver has the content of an event.
-            transfer.AddItems(items.Union(_confirmed is null ? data.SpreadingEvents : []));
+            transfer.AddItems(items.Union(_confirmed is null ? data.SpreadingEvents : []), _placed.UnionWith);
             transfer.AddAges(lifetimes, status.Role == HandoverRole.Joining ? ItemsOf(data) : items);
         }
     }
 
-    public void LoadBroadcasts(Transfer transfer, SharedData<NodeIdentity> data)
+    /// <summary>Adds all of it, for a receiver that cannot compare its items.</summary>
+    public void LoadAll(Transfer transfer, SharedData<NodeIdentity> data)
     {
-        if (Suits(transfer.Peer))
-        {
-            transfer.AddBroadcasts(BroadcastsOf(data));
-        }
+        LoadBroadcasts(transfer, data);
+        transfer.AddItems(ItemsOf(data), _placed.UnionWith);
     }
 
-    public override string ToString()
+    /// <summary>Returns the newest items that no earlier call has seen.</summary>
+    public List<SharedItem<NodeIdentity>> TakeNewest()
     {
         var data = member.Snapshot.Data;
-        var items = ItemsOf(data).OrderByDescending(item => item.Version).ToList();
+        var offered = _offered;
+        var room = MaxOfferedBytes;
+        _offered = data;
+        return offered?.Digest == data.Digest
+            ? []
+            :
+            [
+                .. ItemsOf(data)
+                    .Where(item => !_placed.Contains(item) && offered?.Lacks(item) != false)
+                    .OrderByDescending(item => item.Version)
+                    .Take(MaxOfferedItems)
+                    .TakeWhile(item => (room -= item.Length) >= 0),
+            ];
+    }
+
+    /// <summary>Says what no other member is known to have; null if there is nothing.</summary>
+    public string? Describe()
+    {
+        var data = member.Snapshot.Data;
+        var items = ItemsOf(data)
+            .Where(item => !_placed.Contains(item))
+            .OrderByDescending(item => item.Version)
+            .ToList();
         var values = items.Count(item => item.Kind == SharedItemKind.State);
         var newest = string.Join(
             ", ",
@@ -62,11 +113,20 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         );
         var counts =
             $"values: {values}, events: {items.Count - values}, custom broadcasts: {BroadcastsOf(data).Count()}";
-        return items.Count == 0 ? counts : $"{counts}; the newest are {newest}";
+        return items.Count > 0 ? $"{counts}; the newest are {newest}"
+            : BroadcastsOf(data).Any() ? counts
+            : null;
     }
 
-    /// <summary>The unconfirmed items of a snapshot.</summary>
-    public IEnumerable<SharedItem<NodeIdentity>> ItemsOf(SharedData<NodeIdentity> data) =>
+    private void LoadBroadcasts(Transfer transfer, SharedData<NodeIdentity> data)
+    {
+        if (Suits(transfer.Peer))
+        {
+            transfer.AddBroadcasts(BroadcastsOf(data));
+        }
+    }
+
+    private IEnumerable<SharedItem<NodeIdentity>> ItemsOf(SharedData<NodeIdentity> data) =>
         _confirmed is null ? data.Items
         : _confirmed.Digest == data.Digest ? []
         : data.Items.Where(_confirmed.Lacks);

@@ -20,13 +20,18 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
 
         foreach (var transmission in messenger.Transmissions.Unrouted)
         {
-            // A publish that still waits for the join fails, so the farewell must not say that nothing is missing.
-            if (transmission.Kind == RecordKind.Published)
+            // The join will never end, so a publish that waits for it goes to the subscribers that are known.
+            if (
+                transmission.Kind == RecordKind.Published
+                && messenger.Publications.HasSubscribers(transmission.Name)
+            )
             {
-                messenger.Publications.SkipAll(transmission.Name);
+                messenger.Transmissions.PublishNow(transmission);
             }
-
-            messenger.Transmissions.End(transmission, StoppedError());
+            else
+            {
+                messenger.Transmissions.End(transmission, StoppedError());
+            }
         }
 
         foreach (var channel in messenger.Channels.All)

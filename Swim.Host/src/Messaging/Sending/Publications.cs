@@ -65,14 +65,8 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Gives each other member that subscribes a gap for a publish that will never go out.</summary>
-    public void SkipAll(string topic)
-    {
-        foreach (var channel in CountMessage(topic).Subscribers.Where(one => !one.IsLocal))
-        {
-            messenger.Backpressure.Skip(channel, topic);
-        }
-    }
+    /// <summary>Whether another member is known to subscribe to a topic that this one publishes.</summary>
+    public bool HasSubscribers(string topic) => _publications[topic].Subscribers.Any(one => !one.IsLocal);
 
     /// <summary>Brings what goes to a process and what is expected from it in line with its offer.</summary>
     public void MatchTopics(Peer peer)

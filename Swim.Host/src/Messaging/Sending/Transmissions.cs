@@ -98,6 +98,13 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
         transmission.End(failure, reply);
     }
 
+    /// <summary>Publishes a message that has waited for the join, although the member has not joined.</summary>
+    public void PublishNow(Transmission transmission)
+    {
+        _unrouted.Remove(transmission.Unrouted!);
+        messenger.Publications.Publish(transmission);
+    }
+
     public void RouteWaiting()
     {
         foreach (var transmission in _unrouted.Count == 0 ? [] : _unrouted.ToList())

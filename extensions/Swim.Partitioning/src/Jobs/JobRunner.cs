@@ -205,7 +205,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     void IJobEffects.Share(string key, RunMark mark, bool isOwn)
     {
         // The mark of a file must not replace a later one that has not arrived yet.
-        if (mark != _sharing && (isOwn || View.Phase == MemberPhase.Joined))
+        if (mark != _sharing && (isOwn || View is { Phase: MemberPhase.Joined, AwaitsSync: false }))
         {
             _sharing = mark;
             TrackWrite(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{mark}")), Shared);

@@ -132,7 +132,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         !_cluster.IsJoining
         && (
             !_choice.LacksMetadataIn(_cluster.Snapshot)
-            || _cluster.WaitWhileJoiningAsync().IsCompletedSuccessfully
+            || _cluster.WaitForTagsAsync(CancellationToken.None).IsCompletedSuccessfully
         );
 
     private async Task FollowAsync(CancellationToken stop)
@@ -146,7 +146,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
             await _cluster.WaitForStartAsync(stop).ConfigureAwait(false);
 
             // Alone, it would own every key beside the members that it has not reached yet.
-            await _cluster.WaitWhileJoiningAsync(stop).ConfigureAwait(false);
+            await _cluster.WaitForTagsAsync(stop).ConfigureAwait(false);
 
             using var foreignOwners = ForeignOwnerHint.Start(_cluster, _choice, subject);
 

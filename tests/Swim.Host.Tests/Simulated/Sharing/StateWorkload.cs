@@ -23,27 +23,62 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
         9000,
         SharedItem.MaxLength,
     ];
+    private static readonly byte[] Bulk = new byte[SharedItem.MaxLength];
     private static readonly int[] Warnings = [32, 64, 65];
 
     private readonly WriteHistory _history = new(run);
     private readonly List<Publication> _events = [];
     private readonly Dictionary<VirtualProcess, string> _tags = [];
     private readonly Dictionary<NodeIdentity, double> _leftAt = [];
+    private readonly List<ReadinessChecker> _joins = [];
     private int _count;
 
     public override double Pace => 1;
 
     public override IEnumerable<Floor> Floors =>
-        [new("keys of shared state", _history.Keys.Count, LeastMean: 15)];
+        [
+            new("keys of shared state", _history.Keys.Count, LeastMean: 15),
+            new("checked joins", _joins.Count(join => join.HasChecked), LeastMean: 1),
+            new("writes", _history.All.Count(), LeastMean: 15),
+            new("writes that may be lost", _history.All.Count(_history.Holders.MayBeLost), LeastMean: 0),
+        ];
+
+    /// <summary>How many values of 64 KiB the first instance writes, so that a slow link needs many seconds for the state.</summary>
+    public int BulkValues { get; init; }
 
     public override void Started(VirtualProcess process)
     {
         process.Told += occurred => Follow(process, occurred);
         process.Log.OnLog += entry =>
-            Require(!Warnings.Contains(entry.Id), $"Needless warning at {process}: {entry.Message}");
+            Require(
+                !Warnings.Contains(entry.Id) || IsUnanswered(process, entry),
+                $"Needless warning at {process}: {entry.Message}"
+            );
+
+        _history.Holders.Follow(process);
+        _joins.Add(new ReadinessChecker(Run, process, _joins));
 
         // This is the moment at which WaitWhileJoiningAsync returns.
-        process.Joined += () => Cluster.After(0, () => CheckIfServing(process));
+        process.Member.Life.When(
+            life => life.HasState,
+            () => Cluster.After(0, () => CheckIfServing(process))
+        );
+
+        foreach (
+            var key in Enumerable
+                .Range(0, Fleet.All.Count == 1 ? BulkValues : 0)
+                .Select(index => $"bulk {index}")
+        )
+        {
+            Write(
+                process,
+                key,
+                Bulk,
+                double.PositiveInfinity,
+                () => process.Member.Writes.SetState(key, Bulk)
+            );
+        }
+
         Use(process);
         Use(process);
     }
@@ -71,6 +106,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
     public override void Finish()
     {
         Cluster.Run(45);
+        _history.IsSettled = true;
         Assert.NotEmpty(_history.Keys);
         Fleet.Running.ForEach(_history.CheckAll);
         _events.ForEach(CheckEvent);
@@ -85,6 +121,11 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
             );
         }
     }
+
+    /// <summary>A stop rightly says that nothing was confirmed while all members that stay are paused. Its writes must survive all the same.</summary>
+    private bool IsUnanswered(VirtualProcess process, LogEntry entry) =>
+        entry.Id == TestLog.DataNotHandedOver
+        && Fleet.Running.TrueForAll(other => other == process || other.IsStopping || other.IsPaused);
 
     private void CheckIfServing(VirtualProcess process)
     {
@@ -120,7 +161,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
         if (
             !holds
             && !Run.Excuses(
-                Exemptions.UnconfirmedData,
+                Exemptions.EventsInFaults,
                 Timeline.Has(WriteHistory.Faults, (since ?? Now) - 40, Now)
             )
         )
@@ -206,7 +247,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
 
             Assert.True(
                 lengths.SequenceEqual([published.Length])
-                    || (lengths is [] && (!hasStayed || Run.Excuses(Exemptions.UnconfirmedData, hadFault))),
+                    || (lengths is [] && (!hasStayed || Run.Excuses(Exemptions.EventsInFaults, hadFault))),
                 $"Lost event: {reader} got '{published.Name}' of {published.Length} bytes {lengths.Count} times, which {published.Publisher} published at {published.At:0.000} s"
             );
         }

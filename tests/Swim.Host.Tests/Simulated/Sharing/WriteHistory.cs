@@ -22,8 +22,9 @@ internal sealed record Write(
 /// <summary>All acknowledged writes of a run. It judges what a member has by the guarantee of <c>docs/sharing.md</c>.</summary>
 internal sealed class WriteHistory(FaultRun run)
 {
-    /// <summary>The faults for which the guarantee is not given.</summary>
-    public const Harm Faults = Harm.Outage | Harm.BrokenTcp | Harm.ForgedEnd;
+    /// <summary>The faults that may delay a write.</summary>
+    public const Harm Faults =
+        Harm.Outage | Harm.BrokenTcp | Harm.ForgedEnd | Harm.SlowLink | Harm.NoDatagrams;
 
     /// <summary>By then a sync has repaired what gossip has missed.</summary>
     public const double SpreadSeconds = 15;
@@ -35,6 +36,13 @@ internal sealed class WriteHistory(FaultRun run)
     private const double AftermathSeconds = 40;
 
     private readonly Dictionary<string, List<Write>> _writes = [];
+
+    public WriteHolders Holders { get; } = new(run);
+
+    public IEnumerable<Write> All => _writes.Values.SelectMany(writes => writes);
+
+    /// <summary>Whether the cluster has had the time to recover from all faults, so that no write may be late any more.</summary>
+    public bool IsSettled { get; set; }
 
     public IReadOnlyList<string> Keys => [.. _writes.Keys];
 
@@ -83,7 +91,7 @@ internal sealed class WriteHistory(FaultRun run)
         {
             Assert.True(
                 IsExcused(write, held),
-                $"Lost write: {reader} has {held?.ToString() ?? "nothing"} in place of {write}"
+                $"{(Holders.Survives(write) ? "Late" : "Lost")} write: {reader} has {held?.ToString() ?? "nothing"} in place of {write}"
             );
         }
     }
@@ -107,22 +115,17 @@ internal sealed class WriteHistory(FaultRun run)
                 )
             : [];
 
-    private bool IsDelayed(double since) =>
-        run.Excuses(Exemptions.UnconfirmedData, run.Timeline.Has(Faults, since - AftermathSeconds, Now));
+    private bool IsDelayed(double since) => run.Timeline.Has(Faults, since - AftermathSeconds, Now);
 
-    /// <summary>A write that no running member has had is excused only by a fault at the end of its last holder.</summary>
-    private bool IsExcused(Write write, Write? held)
-    {
-        var lastHeldAt = run
-            .Fleet.All.Where(one => !one.Member.Snapshot.Data.Lacks(write.Item))
-            .Max(one => one.EndedAt ?? Now);
-        return run.Excuses(
-                Exemptions.WritesByClock,
-                held is not null && !HasSeen(write, held) && run.Timeline.Has(Harm.WrongClock, 0, write.At)
-            )
-            || run.Excuses(
-                Exemptions.UnconfirmedData,
-                run.Timeline.Has(Faults, lastHeldAt - AftermathSeconds, lastHeldAt)
-            );
-    }
+    /// <summary>A write that still exists may be late during faults. One that no longer exists is judged by the ends of the members that had it.</summary>
+    private bool IsExcused(Write write, Write? held) =>
+        run.Excuses(
+            Exemptions.WritesByClock,
+            held is not null && !HasSeen(write, held) && run.Timeline.Has(Harm.WrongClock, 0, write.At)
+        )
+        || (
+            Holders.Survives(write)
+                ? !IsSettled && IsDelayed(Now)
+                : run.Excuses(Exemptions.UnconfirmedData, Holders.MayBeLost(write))
+        );
 }

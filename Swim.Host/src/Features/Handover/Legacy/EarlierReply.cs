@@ -19,6 +19,8 @@ internal sealed record EarlierReply(NodeIdentity Sender, uint Number)
             ? new(packet.Header.Source, packet.Sync.First - HandoverSender.LastPlaces)
             : null;
 
+    public override ulong? Digest => null;
+
     public override HandoverTime ReadySince(HandoverTime now) => default;
 
     /// <summary>It repeats only the lower half of the number.</summary>

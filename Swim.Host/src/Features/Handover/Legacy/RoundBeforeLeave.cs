@@ -5,24 +5,30 @@ namespace Swim.Host;
 /// ends after one round trip if it finds no such member.
 /// </summary>
 internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
-    : HandoverRound(member, departure, departure.BeganAt)
+    : HandoverRound(member, departure)
 {
-    protected override bool IsOutOfTime => Waited >= Times.RoundBeforeLeave;
+    private readonly HandoverTime _beganAt = departure.Clock.Now;
+
+    /// <summary>Whether a transfer advances that no member could take after the leave.</summary>
+    public bool IsNeeded =>
+        HasSuccessor && Departure.StalledFor < Times.RoundBeforeLeave && Search.Found.All(IsAble);
+
+    protected override bool IsOutOfTime => IsLate && !IsNeeded;
+
+    private bool IsLate => Waited >= Times.RoundBeforeLeave;
+
+    private TimeSpan Waited => Departure.Clock.GetElapsedTime(_beganAt);
 
     public override HandoverRequest QuestionFor(NodeIdentity other) => HandoverRequest.Status;
 
     protected override bool IsAble(HandoverReply reply) => reply is EarlierReply;
 
-    /// <summary>Such a member cannot compare its items, so it gets all.</summary>
-    protected override void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor)
-    {
-        Data.LoadBroadcasts(transfer, data);
-        transfer.AddItems(Data.ItemsOf(data));
-    }
+    protected override void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor) =>
+        Data.LoadAll(transfer, data);
 
     protected override RoundState ContinueSearch()
     {
-        if (Search.HasSettled || HasAskedAll || Waited >= Patience)
+        if (!HasSuccessor && (Search.HasSettled || HasAskedAll || Waited >= Patience))
         {
             return RoundState.Needless;
         }
@@ -31,5 +37,6 @@ internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
         return RoundState.Searching;
     }
 
-    protected override RoundState AfterTransfer() => Data.Any ? RoundState.Searching : RoundState.Confirmed;
+    protected override RoundState AfterTransfer() =>
+        Data.Any && !IsLate ? RoundState.Searching : RoundState.Confirmed;
 }

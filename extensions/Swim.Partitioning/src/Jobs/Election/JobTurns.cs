@@ -238,6 +238,9 @@ internal sealed class JobTurns
             JobPhase.Done => null,
             JobPhase.Waiting when view.Elapsed < _runs.SettledAt => _runs.SettledAt - view.Elapsed,
             JobPhase.Waiting when oldest.IsBlocked => MaxWait,
+
+            // The last run may be in the state that is still arriving, and a run must not be made up for twice.
+            _ when view.Member.AwaitsSync && _options.Schedule is not null => MaxWait,
             _ => _runs.BeginIfDue(view, number),
         };
     }

@@ -14,7 +14,7 @@ internal static class CancelRun
         CancellationToken stop
     )
     {
-        await cluster.WaitWhileJoiningAsync(stop).ConfigureAwait(false);
+        await cluster.WaitForTagsAsync(stop).ConfigureAwait(false);
         var calls = new JobCalls(cluster, MemberJobs.Of(cluster), name);
         calls.ThrowIfLeader("cancelled");
         var request = calls.Question() with { Cancels = true };

@@ -16,7 +16,7 @@ internal sealed class RunNow(JobCalls calls)
     /// <inheritdoc cref="ClusterJob.RunNowAsync"/>
     public static async Task<JobRunRecord> RunAsync(ISwimCluster cluster, string name, CancellationToken stop)
     {
-        await cluster.WaitWhileJoiningAsync(stop).ConfigureAwait(false);
+        await cluster.WaitForTagsAsync(stop).ConfigureAwait(false);
         var calls = new JobCalls(cluster, MemberJobs.Of(cluster), name);
         calls.ThrowIfLeader("run");
         var search = new RunNow(calls);

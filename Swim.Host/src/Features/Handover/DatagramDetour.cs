@@ -1,0 +1,46 @@
+namespace Swim.Host;
+
+/// <summary>R17.8: sends the items of a request in datagrams, because its stream is silent. Long items go as <see cref="ItemPieces"/>.</summary>
+internal sealed class DatagramDetour
+{
+    private readonly Transfer _requests;
+    private readonly HashSet<SharedItem<NodeIdentity>> _incomplete = new(ReferenceEqualityComparer.Instance);
+    private bool _isIgnored;
+
+    /// <param name="requests">An empty transfer to the same member.</param>
+    public DatagramDetour(HostedMember member, Transfer requests, SharedItem<NodeIdentity>[] items)
+    {
+        _requests = requests;
+        _incomplete.UnionWith(items);
+        var room = requests.DatagramRoom;
+        requests.AddItems(items.Where(item => member.Instance.SizeOf(item) <= room), _incomplete.ExceptWith);
+
+        foreach (var item in items.Where(item => member.Instance.SizeOf(item) > room))
+        {
+            requests.Add(ItemPieces.Split(member, item, room, receipt => Note(item, receipt)));
+        }
+    }
+
+    public bool IsConfirmed => _incomplete.Count == 0;
+
+    /// <summary>Returns whether the reply shows progress.</summary>
+    public bool Take(HandoverReply reply) => _requests.Take(reply) && !_isIgnored;
+
+    public void Advance()
+    {
+        if (!_isIgnored)
+        {
+            _requests.Advance();
+        }
+    }
+
+    private void Note(SharedItem<NodeIdentity> item, ItemPieces.Receipt receipt)
+    {
+        _isIgnored |= receipt == ItemPieces.Receipt.Ignored;
+
+        if (receipt == ItemPieces.Receipt.Complete)
+        {
+            _incomplete.Remove(item);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R17.7: what a joining member knows of the members that could give it the state. It asks who is ready. A member that is no longer active may
+/// still be a source, because a silent one may come back, and one that has left may be handing its items over.
+/// </summary>
+internal sealed class StateSources(HostedMember member, HandoverSender sender, HandoverClock clock)
+{
+    private const int AskedInTurn = 4;
+
+    // After a failed sync, the member looks for so many ready members to choose from.
+    private const int Alternatives = 3;
+
+    // Each check of a port takes a socket.
+    private const int MaxChecks = 16;
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
+
+    // For each member that has said that it is ready, the latest time from which it can have been, and the sum of its items.
+    private readonly Dictionary<NodeIdentity, (HandoverTime Since, ulong? Digest)> _ready = [];
+    private readonly HashSet<NodeIdentity> _joining = [];
+    private readonly HashSet<NodeIdentity> _gone = [];
+    private readonly HashSet<NodeIdentity> _ended = [];
+    private readonly Dictionary<NodeIdentity, LeaverSign> _signs = [];
+    private readonly uint _number = sender.DrawNumber();
+    private HandoverTime _askAt;
+    private HandoverTime _checkAt;
+    private int _questions;
+
+    /// <summary>The active members that are ready.</summary>
+    public IEnumerable<NodeIdentity> Ready => _ready.Keys.Where(IsActive);
+
+    /// <summary>The active members that have said that they are joining.</summary>
+    public IEnumerable<NodeIdentity> Joining => _joining.Where(IsActive);
+
+    public bool AreAllJoining => !Ready.Any() && member.Snapshot.Members.All(one => IsJoining(one.Identity));
+
+    /// <summary>Whether a member that was ready has left, and has handed all its items to this one.</summary>
+    public bool HasHandover => _signs.ContainsValue(LeaverSign.HasHandedOver);
+
+    /// <summary>Whether this member has exactly the items that a ready member had when it answered.</summary>
+    public bool HasItemsOfReady => _ready.Values.Any(one => one.Digest == member.Snapshot.Data.Digest);
+
+    /// <summary>Whether a member has crashed with items, or has not finished handing them over.</summary>
+    public bool HasLostItems =>
+        _signs.ContainsValue(LeaverSign.IsHandingOver)
+        || _ready.Any(one => one.Value.Digest > 0 && StandingOf(one.Key) == Standing.Silent);
+
+    public bool IsActive(NodeIdentity other) => StandingOf(other) == Standing.Active;
+
+    public bool IsJoining(NodeIdentity other) => _joining.Contains(other) && !_ready.ContainsKey(other);
+
+    public bool WasReadyAt(NodeIdentity other, HandoverTime time) =>
+        _ready.TryGetValue(other, out var ready) && ready.Since <= time;
+
+    public NodeIdentity? FindOldest() =>
+        member.Snapshot.Members is { Count: > 0 } others
+            ? others
+                .Select(one => one.Identity)
+                .Aggregate((oldest, next) => next.IsOlderThan(oldest) ? next : oldest)
+            : null;
+
+    public void Take(HandoverReply reply)
+    {
+        if (!reply.Answers(_number) || !IsActive(reply.Sender))
+        {
+            return;
+        }
+
+        if (reply.Role == HandoverRole.Joining)
+        {
+            _joining.Add(reply.Sender);
+        }
+        else if (reply.Role == HandoverRole.Ready)
+        {
+            _ready.TryAdd(reply.Sender, (reply.ReadySince(clock.Now), reply.Digest));
+        }
+    }
+
+    public void NoteDown(NodeIdentity other) => _gone.Add(other);
+
+    /// <summary>The end of a handover is final, although requests can overtake each other.</summary>
+    public void NoteSign(NodeIdentity leaver, LeaverSign sign)
+    {
+        if (RecentLeaves.HasLeft(member, leaver) && sign > _signs.GetValueOrDefault(leaver))
+        {
+            _signs[leaver] = sign;
+            _gone.Add(leaver);
+        }
+    }
+
+    /// <summary>Asks who is ready, until one member is.</summary>
+    /// <param name="first">The peer of the latest sync, which is the likeliest to answer.</param>
+    /// <param name="needsAlternatives">Whether a sync with a ready member has failed.</param>
+    public void Ask(NodeIdentity? first, bool needsAlternatives)
+    {
+        var others = member.Snapshot.Members;
+
+        if (
+            !clock.HasReached(_askAt)
+            || Ready.Count() >= Math.Min(others.Count, needsAlternatives ? Alternatives : 1)
+        )
+        {
+            return;
+        }
+
+        // The oldest member may have crashed, so the others are asked in turn.
+        var inTurn = Enumerable
+            .Range(_questions * AskedInTurn, AskedInTurn)
+            .Select(turn => others[turn % others.Count].Identity);
+        NodeIdentity?[] asked = _questions == 0 ? [first ?? FindOldest()] : [first, FindOldest(), .. inTurn];
+
+        foreach (var other in asked.OfType<NodeIdentity>().Distinct().Where(IsActive))
+        {
+            sender.Send(other, _number, HandoverRequest.Status);
+        }
+
+        _questions++;
+        _askAt = clock.After(_questions * FirstPause);
+    }
+
+    /// <summary>Returns whether a member that is no longer active may still bring items, and checks whether such members have ended.</summary>
+    /// <param name="lacksValues">Whether values are known to be missing. An earlier release does not say that it is handing over.</param>
+    public bool AwaitsAny(bool lacksValues)
+    {
+        var awaited = _gone.Where(one => !_ended.Contains(one) && MayBringItems(one, lacksValues));
+
+        if (clock.HasReached(_checkAt) && awaited.Take(MaxChecks).ToList() is [_, ..] checkable)
+        {
+            _checkAt = clock.After(member.Options.Config.ProbeRtt);
+            checkable.ForEach(other => member.Paths.CheckEnded(other, () => _ended.Add(other)));
+        }
+
+        return awaited.Any();
+    }
+
+    private Standing StandingOf(NodeIdentity other) => member.Snapshot.StandingOf(other);
+
+    private bool MayBringItems(NodeIdentity other, bool lacksValues) =>
+        RecentLeaves.HasLeft(member, other)
+            ? _signs.TryGetValue(other, out var sign)
+                ? sign == LeaverSign.IsHandingOver
+                : lacksValues && _ready.ContainsKey(other)
+            : StandingOf(other) == Standing.Silent && !IsJoining(other);
+}
