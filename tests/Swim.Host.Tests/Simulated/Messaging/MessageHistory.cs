@@ -40,8 +40,7 @@ internal sealed class MessageHistory
         // A message that waits for the join goes out under the identity that its sender has then.
         if (transmission.Unrouted is not null)
         {
-            transmission.Ended += () =>
-                _entries[number] = _entries[number] with { Sender = sender(), HasWaitedForJoin = true };
+            transmission.Ended += () => _entries[number] = _entries[number] with { Sender = sender() };
         }
 
         return number;
@@ -69,19 +68,8 @@ internal sealed class MessageHistory
         // A sender of which the receiver has never heard cannot leave a mark.
         foreach (var stream in read.GroupBy(message => message.Sender))
         {
-            var refused = _entries.Count(entry =>
-                entry.Sender == stream.Key && entry.Name == name && entry.LeavesGap
-            );
-
             if (
-                Fault(
-                    [.. accepted[stream.Key]],
-                    refused,
-                    [.. stream],
-                    readyAt,
-                    isComplete,
-                    name == ForgettableName
-                ) is
+                Fault([.. accepted[stream.Key]], [.. stream], readyAt, isComplete, name == ForgettableName) is
                 { } fault
             )
             {
@@ -98,7 +86,6 @@ internal sealed class MessageHistory
     /// <summary>Walks through what one sender accepted, beside what was read from it.</summary>
     private static string? Fault(
         List<Entry> accepted,
-        int refused,
         List<SwimMessage> read,
         long readyAt,
         bool isComplete,
@@ -153,9 +140,7 @@ internal sealed class MessageHistory
             var isMarked =
                 isUnknown
                 || (isForgettable && (hasVanished || !hasBegun))
-                || (
-                    counted >= promised && counted <= missing.Count + (place == accepted.Count ? refused : 0)
-                );
+                || (counted >= promised && counted <= missing.Count);
             return isMarked
                 ? null
                 : $"{missing.Count} messages from {missing.FirstOrDefault()?.Number} on are missing, and the gaps count {counted}";
@@ -171,13 +156,6 @@ internal sealed class MessageHistory
         Transmission Transmission
     )
     {
-        public bool HasWaitedForJoin { get; init; }
-
-        /// <summary>R20.8: a publish that still waits for the join fails at the stop, and its subscribers get a gap before the farewell.</summary>
-        public bool LeavesGap =>
-            HasWaitedForJoin
-            && Transmission is { Kind: RecordKind.Published, Failure: ObjectDisposedException };
-
         /// <summary>A publish that still waited for one subscriber when its process ended has reached the others.</summary>
         public bool MayHaveGoneOut =>
             Transmission
