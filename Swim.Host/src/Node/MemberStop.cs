@@ -165,10 +165,30 @@ internal sealed class MemberStop(
     /// <summary>Returns false if the loop does not answer. The leave may still wait for a transfer to a member of an earlier release.</summary>
     private async Task<bool> LeaveAsync(CancellationToken limit)
     {
+        if (!Member.Life.Now.HasJoined && context.Messenger.Used.IsCompleted)
+        {
+            var patience = Times.Patience(member.Options.Config.ProbeRtt);
+            await TryWaitAsync(LeaveUnlessJoining, patience, limit).ConfigureAwait(false);
+        }
+
         member.Post(() => Handover.Begin(isStopping: true));
         return await TryWaitAsync(Handover.WhenLeft, Times.RoundBeforeLeave, limit).ConfigureAwait(false)
             || await TryWaitAsync(Do(Handover.HurryUnlessNeeded), Times.Announcement, limit)
                 .ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// R20.8: the members that this one has met may know it as a publisher. It must know their subscriptions to say farewell, because they would
+    /// otherwise take its end for a crash.
+    /// </summary>
+    private void LeaveUnlessJoining(Action done)
+    {
+        if (!Member.Life.Now.IsFetching)
+        {
+            Handover.Begin(isStopping: true);
+        }
+
+        Member.Life.When(life => life.HasJoined || !life.IsFetching, done);
     }
 
     /// <summary>

@@ -48,6 +48,6 @@ internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
     /// <summary>For that exit if the thread pool is starved, so that the timer of <see cref="Exit"/> does not ring.</summary>
     public TimeSpan StarvedExit => 3 * LeaveTimeout;
 
-    /// <summary>For silent members while no data is at stake.</summary>
+    /// <summary>For silent members while no data is at stake, and for the end of a join that has begun.</summary>
     public TimeSpan Patience(TimeSpan probeRtt) => probeRtt < Stall ? probeRtt : Stall;
 }

@@ -46,7 +46,7 @@ public sealed class WaitingMessageTests : ChannelTest
     }
 
     [Fact]
-    public void R20_8_A_publish_that_still_waits_for_the_join_leaves_a_gap_before_the_farewell()
+    public void R20_8_A_publish_that_still_waits_for_the_join_arrives_before_the_farewell()
     {
         var subscriber = Cluster.Form(1)[0];
         var subscription = subscriber.Messages.Subscribe(Topic);
@@ -66,8 +66,30 @@ public sealed class WaitingMessageTests : ChannelTest
         newcomer.Messages.Call(messenger => messenger.Stopping.Stop(TimeSpan.FromSeconds(1.5), () => { }));
         Cluster.Run(0.1);
 
-        Assert.IsType<ObjectDisposedException>(publish.Failure);
-        Assert.Equal("Gap(1) Farewell", subscription.Story);
+        Assert.True(publish is { HasEnded: true, Failure: null });
+        Assert.Equal("1 Farewell", subscription.Story);
+    }
+
+    [Fact]
+    public void R20_8_A_publisher_that_stops_at_any_moment_of_its_join_does_not_vanish()
+    {
+        var subscriber = Cluster.Form(1)[0];
+        var subscription = subscriber.Messages.Subscribe(Topic);
+        Cluster.Degrade(percent: 0);
+        Cluster.Run(2);
+
+        for (var moment = 0; moment < 40; moment++)
+        {
+            var pod = Cluster.Start(Defaults, subscriber);
+            pod.HidesClosedPorts = true;
+            pod.Messages.Call(messenger => messenger.Publications.TryAddPublication(Topic));
+            Cluster.Run(moment * 0.0005);
+            pod.Process.DisposeNode();
+            Cluster.Within(1, () => !pod.IsRunning);
+        }
+
+        Cluster.Run(2 * Leaving.ConnectTime.TotalSeconds);
+        Assert.Equal(["Farewell"], subscription.Story.Split(' ').Distinct());
     }
 
     [Fact]

@@ -48,7 +48,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
             dial,
             offer => post(() => feed.Declare(offer)),
             closure => post(() => parts.EndWatch.Examine(closure)),
-            (other, isBlocked) => post(() => parts.TcpHints.Note(other, isBlocked)),
+            (other, sign) => post(() => parts.TcpHints.Note(other, sign)),
             member.SendSegment
         );
 
@@ -69,7 +69,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     {
         var stopped = new TaskCompletionSource();
 
-        using (var scope = Driver.Enter())
+        using (var scope = Driver.EnterUpToDate())
         {
             scope.Messenger.Stopping.Stop(patience, () => Scheduler.Post(stopped.SetResult));
         }
