@@ -44,7 +44,6 @@ public sealed class BoundTests
         // What is waited for has a token or a timeout of its own.
         "RemovalSender.cs: publishing",
         "ReportedJobs.cs: fetch(member)",
-        "MemberStop.cs: drain()",
         "MemberStop.cs: finishing",
         "ClusterHybridCache.Changes.cs: change",
         "ClusterHybridCache.Changes.cs: removing",
@@ -60,7 +59,7 @@ public sealed class BoundTests
         "RecentWrites.cs: previous",
         "RecentWrites.cs: send()",
         "SecondLevel.cs: reading",
-        "SwimService.cs: Task.WhenAll(_databases.Select(one=>one.DisposeAsync().AsTask()))",
+        "SwimService.Stopping.cs: Task.WhenAll(_databases.Select(one=>one.DisposeAsync().AsTask()))",
         "NodeMessenger.Transmitting.cs: ending",
         "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",
         // It has completed.

@@ -217,6 +217,9 @@ internal sealed class PeerPaths : Feature
         return false;
     }
 
+    /// <summary>Whether the latest attempt to connect to that member has failed.</summary>
+    public bool FailsToDial(NodeIdentity other) => _table.Find(other) is { Dials.Any: true };
+
     /// <summary>Whether a dial is likely to get no answer, so that a sync should not wait for it.</summary>
     public bool IgnoresDials(NodeIdentity other) =>
         _table.Find(other) is { Dials.Any: true, WasIgnored: true };

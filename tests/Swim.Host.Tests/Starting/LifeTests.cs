@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Swim.Host.Tests.Starting;
 
 /// <summary>The stages of a member's life and their transitions, without a member.</summary>
@@ -23,6 +25,38 @@ public sealed class LifeTests
             .Select(next => life.Become(next).Stage);
 
         Assert.Equal(legal, string.Join(' ', reached));
+    }
+
+    /// <summary>The model has no rejoin, no Down and no crash, and its members meet a cluster.</summary>
+    [Fact]
+    public void R17_7_the_stages_follow_each_other_as_the_phases_of_the_model_do()
+    {
+        var model = RepositoryFiles.Read("tla/sharing/SwimHandover.tla");
+        var ofModel =
+            from row in Regex.Matches(model, @"phase = ""(\w+)"" +-> \{(.*)\}")
+            from next in Regex.Matches(row.Groups[2].Value, @"\w+")
+            where row.Groups[1].Value != "off"
+            select $"{row.Groups[1]} {next}";
+        Dictionary<LifeStage, string> phases = new()
+        {
+            [LifeStage.Seeking] = "joining",
+            [LifeStage.Fetching] = "joining",
+            [LifeStage.Ready] = "ready",
+            [LifeStage.Left] = "left",
+            [LifeStage.Stopped] = "ended",
+        };
+
+        var ofCode =
+            from before in phases
+            from after in phases
+            let life = before.Key == LifeStage.Seeking ? Seeking : Seeking.Become(before.Key)
+            let isRejoin = before.Key == LifeStage.Left && after.Key != LifeStage.Stopped
+            let isCrash = before.Key != LifeStage.Left && after.Key == LifeStage.Stopped
+            where before.Value != after.Value && !isRejoin && !isCrash
+            where Record.Exception(() => life.Become(after.Key)) is null
+            select $"{before.Value} {after.Value}";
+
+        Assert.Equal(ofModel.Order(), ofCode.Distinct().Order());
     }
 
     [Fact]

@@ -60,7 +60,7 @@ internal sealed partial class Rooms
     private static string RoomOf(string file) =>
         file.Split(Path.DirectorySeparatorChar) switch
         {
-            ["Features", var feature, _] => feature,
+            ["Features", var feature, _, ..] => feature,
             ["Messaging" or "Witness", var layer, _] when HostLayers.Contains(layer) => layer,
             [var folder, _, ..] => folder,
             _ => ".",

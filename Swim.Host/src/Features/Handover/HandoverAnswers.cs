@@ -9,13 +9,13 @@ internal sealed class HandoverAnswers(
     ILifetimes lifetimes,
     RecentLeaves leaves,
     RecentChanges changes,
+    ItemPieces pieces,
     JoinHandover joining
 )
 {
     // R18.4: so many unknown members can be introduced by handovers in one probe period.
     private const int MaxIntroductions = 64;
 
-    private readonly ItemPieces _pieces = new(member);
     private long _periodEndsAt;
     private int _introductions;
 
@@ -53,7 +53,7 @@ internal sealed class HandoverAnswers(
             HandoverKind.Ages => AgeComparison.Answer(lifetimes, request.Body.Span),
             HandoverKind.Take when packet.Items is [_, var piece] && ItemPieces.IsPiece(piece) =>
             [
-                (byte)_pieces.Take(packet.Header.Source, piece),
+                (byte)pieces.Take(packet.Header.Source, piece),
             ],
             _ => [],
         };

@@ -65,6 +65,7 @@ internal abstract class HandoverRound
     public virtual void Take(HandoverReply reply)
     {
         Search.Take(reply);
+        Departure.Refusals.Take(reply, Search);
 
         if (_attempts.Find(one => one.Requests.Peer == reply.Sender)?.Requests.Take(reply) != true)
         {

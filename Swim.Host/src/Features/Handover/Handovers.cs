@@ -75,14 +75,15 @@ internal sealed class Handovers
         );
         var news = new NewsRequests(member, Sender, Leaving);
         var calls = new SilentCalls(member, Sender, seeds, () => news.IsAnswered);
-        var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, joining);
+        var pieces = new ItemPieces(member);
+        var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, joining);
         var receiver = new HandoverReceiver(member, Sender, answers, contents, Doubt)
         {
             Replied = (Action<HandoverReply>)joining.Take + Leaving.Take + news.Take,
             Refused = (Action<NodeIdentity>)Leaving.NoteRefusal + calls.AnswerRefusal,
             Offered = joining.NoteOffered,
         };
-        Features = [receiver, RecentLeaves, contents, joining, Leaving, changes, news, calls];
+        Features = [receiver, RecentLeaves, contents, joining, Leaving, changes, news, calls, pieces];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;

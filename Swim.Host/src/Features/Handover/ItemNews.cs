@@ -28,24 +28,23 @@ internal sealed class ItemNews(HostedMember member, Action<SharedItem<NodeIdenti
     )
     {
         var data = member.Snapshot.Data;
-        var contents = wanted
-            .Where(IsOfApplication)
-            .Select(data.Find)
-            .OfType<SharedItem<NodeIdentity>>()
-            .Where(item => !item.IsNotice)
-            .TakeWhile(Fits)
-            .ToList();
-        room = Math.Min(room, MaxNoticeBytes);
+        var noticeRoom = MaxNoticeBytes;
         var notices = ItemComparison
             .Differing(data, request.Body.Span)
             .Where(IsOfApplication)
             .OrderBy(item =>
                 (uint)(data.RangeOf(item, DigestModule.Ranges) + request.Number) % DigestModule.Ranges
             )
-            .Select(item => item.Notice);
-        return [.. contents, .. notices.TakeWhile(Fits)];
-
-        bool Fits(SharedItem<NodeIdentity> item) => (room -= member.Instance.SizeOf(item)) >= 0;
+            .Select(item => item.Notice)
+            .TakeWhile(notice => (noticeRoom -= member.Instance.SizeOf(notice)) >= 0);
+        room -= MaxNoticeBytes;
+        var contents = wanted
+            .Where(IsOfApplication)
+            .Select(data.Find)
+            .OfType<SharedItem<NodeIdentity>>()
+            .Where(item => !item.IsNotice)
+            .TakeWhile(item => (room -= member.Instance.SizeOf(item)) >= 0);
+        return [.. contents, .. notices];
     }
 
     /// <summary>Adds the question for items to a request, unless the answer to an earlier one may be on its way.</summary>

@@ -4,14 +4,16 @@ namespace Swim.Host;
 /// R17.8: carries a long item of a leaving member in datagrams, because no stream leads to its successor. The static members write the pieces,
 /// and an instance puts together those of other members. A sender has one item on its way at a time.
 /// </summary>
-internal sealed class ItemPieces(HostedMember member)
+internal sealed class ItemPieces(HostedMember member) : Feature
 {
     private const string Key = SharedItem.ReservedPrefix + "piece";
 
     // Each takes up to 64 KiB. The piece of a further sender drops the oldest item.
-    private const int MaxSenders = 16;
+    private const int MaxSenders = 64;
 
     private const int MinPieceLength = 64;
+
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(30);
 
     private readonly List<Assembly> _assemblies = [];
 
@@ -79,6 +81,7 @@ internal sealed class ItemPieces(HostedMember member)
             return Receipt.Complete;
         }
 
+        DueAt = member.Clock.After(IdleTime);
         var assembly = AssemblyOf(source, notice);
         bytes.CopyTo(assembly.Content.AsMemory(offset));
         assembly.Pieces[offset] = bytes.Length;
@@ -95,6 +98,9 @@ internal sealed class ItemPieces(HostedMember member)
         );
         return Receipt.Complete;
     }
+
+    /// <summary>No piece has come for a long time, so the senders have ended.</summary>
+    public override void Tick() => _assemblies.Clear();
 
     private static int HeadSizeOf(string key) =>
         sizeof(byte) + FieldWriter.SizeOfText(key) + (2 * sizeof(uint));

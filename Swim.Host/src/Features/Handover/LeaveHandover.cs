@@ -111,7 +111,7 @@ internal sealed class LeaveHandover(
 
     public void Take(HandoverReply reply) => _round?.Take(reply);
 
-    public void NoteRefusal(NodeIdentity other) => (_round as LeaveRound)?.Refusals.Note(other);
+    public void NoteRefusal(NodeIdentity other) => (_round as LeaveRound)?.NoteRefusal(other);
 
     public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel) =>
         DueAt = _round is null ? DueAt : 0;

@@ -24,10 +24,7 @@ internal sealed class LeaveRound : HandoverRound
         _leaves = leaves;
         _records = records;
         _lastCall = departure.CreateLastCall(leaves.Latest, Search);
-        Refusals = new Refusals(Search);
     }
-
-    public Refusals Refusals { get; }
 
     protected override bool IsOutOfTime => Departure.StalledFor >= Times.Handover;
 
@@ -52,6 +49,8 @@ internal sealed class LeaveRound : HandoverRound
         base.Take(reply);
         _lastCall.Take(reply);
     }
+
+    public void NoteRefusal(NodeIdentity other) => Departure.Refusals.Note(other, Search);
 
     protected override bool IsAble(HandoverReply reply) => reply is not EarlierReply;
 

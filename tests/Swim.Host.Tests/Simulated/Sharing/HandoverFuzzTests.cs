@@ -29,6 +29,64 @@ public sealed class HandoverFuzzTests
         Assert.Equal(64, member.Member.Snapshot.Members.Count);
     }
 
+    [Fact]
+    public void R17_8_damaged_pieces_are_refused_or_make_an_item_within_the_limits() =>
+        RandomRuns.Play(1, 3, PlayPieces);
+
+    private static void PlayPieces(int randomSeed)
+    {
+        var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };
+        var all = cluster.Form(2);
+        all[1].Process.Leave();
+        cluster.Run(1);
+        var item = new SharedItem<NodeIdentity>(
+            SharedItemKind.State,
+            "key",
+            all[1].Identity,
+            1,
+            150,
+            new byte[150]
+        );
+        var valid = ItemPieces.Split(all[1].Member, item, room: 150, _ => { }).ToList();
+
+        for (ulong version = 1; version <= 300; version++)
+        {
+            foreach (var request in valid)
+            {
+                var piece = request.Items[0];
+                var bytes = piece.Content.ToArray();
+                bytes =
+                    cluster.Random.Next(2) == 0
+                        ? bytes
+                        : [.. Damage.OfAny([bytes], cluster.Random).Take(1000)];
+                SharedItem<NodeIdentity> damaged = new(
+                    piece.Kind,
+                    piece.Key,
+                    piece.Owner,
+                    version,
+                    bytes.Length,
+                    bytes
+                );
+                all[1]
+                    .Do(() =>
+                        all[1]
+                            .Parts.Handovers.Sender.Send(
+                                all[0].Identity,
+                                1,
+                                request with
+                                {
+                                    Items = [damaged],
+                                }
+                            )
+                    );
+            }
+
+            cluster.Run(0.01);
+        }
+
+        Assert.InRange(all[0].Process.Items.Count(one => one.Key == "key"), 10, 300);
+    }
+
     private static void Play(int randomSeed)
     {
         var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };

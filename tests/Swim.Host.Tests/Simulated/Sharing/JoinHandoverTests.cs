@@ -39,20 +39,45 @@ public sealed class JoinHandoverTests
         _cluster.Within(0.2, () => all.TrueForAll(one => one.Process.IsReady));
     }
 
+    // A sync by datagram skips items for a member that has not answered a probe yet.
     [Theory]
-    [InlineData(100, 0)]
-    [InlineData(2000, 1)]
-    public void R17_7_a_member_without_TCP_becomes_ready_and_warns_if_it_lacks_a_value(int size, int warnings)
+    [InlineData(1, 100)]
+    [InlineData(200, 1024)]
+    public void R17_7_a_member_without_TCP_is_soon_ready_with_all_short_values(int count, int size)
     {
         var first = _cluster.Start();
-        first.SetState("key", new byte[size]);
+        Enumerable
+            .Range(0, count)
+            .ToList()
+            .ForEach(key => first.SetState($"{key}", new byte[key % 2 == 0 ? size : 1]));
+        _cluster.Run(30);
         _cluster.Network.HasStreams = false;
         var second = _cluster.Start(Defaults, first);
+        int? arrived = null;
+        _cluster.Happened = () =>
+            arrived ??= second.Process.IsReady ? second.Member.Snapshot.States.Count() : null;
 
         _cluster.Within(4.5, () => second.Process.IsReady);
 
-        Assert.Equal(warnings, second.Logged(TestLog.JoinIncomplete));
-        Assert.Equal(warnings == 0, second.Member.Snapshot.TryGetState("key", out _));
+        Assert.Equal((count, 0), (arrived, second.Logged(TestLog.JoinIncomplete)));
+    }
+
+    [Fact]
+    public void R17_7_a_member_without_TCP_gives_a_long_value_up_after_AloneAfter_and_names_it()
+    {
+        var first = _cluster.Start();
+        first.SetState("key", new byte[2000]);
+        _cluster.Network.HasStreams = false;
+        var second = _cluster.Start(Defaults with { AloneAfter = TimeSpan.FromSeconds(10) }, first);
+
+        // Short values keep arriving, which is no progress.
+        Enumerable.Range(1, 20).ToList().ForEach(at => _cluster.After(at, () => first.SetState($"{at}", 1)));
+
+        Assert.InRange(_cluster.Within(14.5, () => second.Process.IsReady), 10, 14.5);
+        Assert.Contains(
+            "(1 in all, such as 'key')",
+            Assert.Single(second.Process.Log.Entries(TestLog.JoinIncomplete)).Message
+        );
     }
 
     [Fact]

@@ -2,20 +2,43 @@ namespace Swim.Host;
 
 /// <summary>
 /// Recognizes the members of earlier releases that stay. One that knows of the leave answers each request with a TurnUndead, unless it has left
-/// itself. Any member does so for an ordinary packet that was still on its way, so only the refusal of a repeated question counts.
+/// itself. Any member does so for an ordinary packet, so only the refusals of several copies of a question count, and only from a member that has
+/// never replied.
 /// </summary>
-internal sealed class Refusals(SuccessorSearch search)
+internal sealed class Refusals(UnconfirmedData data)
 {
-    // The numbers of the questions that were refused.
-    private readonly HashSet<uint> _refused = [];
+    // A mistake would make the member give its data up.
+    private const int CopiesWithData = 4;
+    private const int CopiesWithoutData = 2;
 
-    public void Note(NodeIdentity other)
+    private readonly HashSet<NodeIdentity> _replied = [];
+
+    // For each member, its latest question, and the copies of it after which a refusal has come.
+    private readonly Dictionary<NodeIdentity, (uint Number, HashSet<int> Copies)> _refused = [];
+
+    public void Take(HandoverReply reply, SuccessorSearch search)
     {
-        if (
-            search.CandidateOf(other) is { } candidate
-            && !_refused.Add(candidate.Number)
-            && candidate is { Sends: > 1, Reply: null }
-        )
+        if (reply is not EarlierReply && search.CandidateOf(reply.Sender) is not null)
+        {
+            _replied.Add(reply.Sender);
+        }
+    }
+
+    public void Note(NodeIdentity other, SuccessorSearch search)
+    {
+        if (search.CandidateOf(other) is not { Reply: null } candidate || _replied.Contains(other))
+        {
+            return;
+        }
+
+        if (!_refused.TryGetValue(other, out var refused) || refused.Number != candidate.Number)
+        {
+            refused = _refused[other] = (candidate.Number, []);
+        }
+
+        refused.Copies.Add(candidate.Sends);
+
+        if (refused.Copies.Count >= (data.Any ? CopiesWithData : CopiesWithoutData))
         {
             search.Note(new EarlierReply(other, 0));
         }
