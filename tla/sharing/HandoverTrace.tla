@@ -5,19 +5,22 @@
 (* invariants of SwimHandover judge these decisions.                       *)
 EXTENDS SwimHandover, TraceSteps
 
-traceVars == <<members, now, latest, followed, wrong>>
+traceVars == <<members, now, latest, stalled, stalls, followed, wrong>>
 
-InitTrace == members = [n \in Node |-> NewMember] /\ now = 0 /\ latest = [key \in Key |-> 0] /\ NoLineYet
+InitTrace ==
+    /\ members = [n \in Node |-> NewMember] /\ now = 0 /\ latest = [key \in Key |-> 0]
+    /\ stalled = {} /\ stalls = 0 /\ NoLineYet
 
 PhasesFor(op) ==
     CASE op = "Start"              -> {"off"}
       [] op = "Ready"              -> {"joining"}
-      [] op \in {"Adopt", "Leave"} -> {"joining", "ready"}
+      [] op = "Leave"              -> {"joining", "ready"}
       [] op \in {"Write", "Hear"}  -> {"joining", "ready", "left"}
+      [] op = "Adopt"              -> {"joining", "ready", "left"}
       [] op = "End"                -> {"left"}
       [] OTHER                     -> {}
 
-(* The core of a member that has left takes no item. *)
+(* The core of a member that has left takes no item from a packet, but its host gives it news (R17.9). *)
 Taken(n, listed) == IF n \in Staying THEN Elements(listed) ELSE {}
 
 ValueOf(n, given) ==
@@ -29,6 +32,7 @@ After(n, op, given) ==
       [] op = "Leave" -> [members[n] EXCEPT !.phase = "left"]
       [] op = "End"   -> Ended
       [] op = "Write" -> [members[n] EXCEPT !.store = Kept(@, {ValueOf(n, given)})]
+      [] op = "Adopt" -> [members[n] EXCEPT !.store = Kept(@, Elements(given.values))]
       [] OTHER        -> [members[n] EXCEPT !.store = Kept(@, Taken(n, given.values))]
 
 Shown(n, op, given) ==

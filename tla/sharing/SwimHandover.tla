@@ -4,20 +4,36 @@
 (* value travels as a notice, and its content only while its sender has    *)
 (* not left.  So only the two handovers can keep what was acknowledged.    *)
 (*                                                                         *)
+(* A member may stall, and then takes no step and answers nothing.  Values *)
+(* move one at a time, so a timer can ring in the middle of a transfer.    *)
+(* AloneAfter and LeaveTimeout outlast a stall, but a probe period does    *)
+(* not.                                                                    *)
+(*                                                                         *)
 (* Member 1 begins alone, with one large value.                            *)
 EXTENDS SwimValues
 
 CONSTANTS
     Node,     \* the members, from 1 on
     Earlier,  \* those of an earlier release, which hand nothing over
-    Writes    \* how many further writes there may be
+    Writes,   \* how many further writes there may be
+    Stalls    \* how often a member may stall
 
 VARIABLES
     members,  \* the state of each member
     now,      \* the time of the latest write
-    latest    \* for each key, the time of its latest acknowledged write
+    latest,   \* for each key, the time of its latest acknowledged write
+    stalled,  \* the members that stand still
+    stalls    \* how many stalls there have been
 
-vars == <<members, now, latest>>
+vars == <<members, now, latest, stalled, stalls>>
+
+(* The phases that can follow a phase.  LifeTests compares Life.Become with this table. *)
+PhasesAfter(phase) ==
+    CASE phase = "off"     -> {"joining"}
+      [] phase = "joining" -> {"ready", "left"}
+      [] phase = "ready"   -> {"left"}
+      [] phase = "left"    -> {"ended"}
+      [] OTHER             -> {}
 
 NewMember ==
     [phase     |-> "off",       \* then "joining", "ready", "left" and "ended"
@@ -35,7 +51,10 @@ Staying == In({"joining", "ready"})
 
 Running == In({"joining", "ready", "left"})
 
+Awake(nodes) == nodes \ stalled
+
 Init ==
+    /\ stalled = {} /\ stalls = 0
     /\ now = 1
     /\ latest = [key \in Key |-> IF key = 1 THEN 1 ELSE 0]
     /\ members = [n \in Node |->
@@ -43,13 +62,24 @@ Init ==
                     ELSE [NewMember EXCEPT !.phase = "ready",
                                            !.store = Kept(EmptyStore, {Written(EmptyStore, 1, 1, TRUE, 1)})]]
 
-Becomes(n, me) == members' = [members EXCEPT ![n] = me] /\ UNCHANGED <<now, latest>>
+Becomes(n, me) ==
+    /\ me.phase \in {members[n].phase} \cup PhasesAfter(members[n].phase)
+    /\ members' = [members EXCEPT ![n] = me]
+    /\ UNCHANGED <<now, latest, stalled, stalls>>
+
+Stall(n) ==
+    /\ n \in Running /\ stalled = {} /\ stalls < Stalls
+    /\ stalled' = {n} /\ stalls' = stalls + 1
+    /\ UNCHANGED <<members, now, latest>>
+
+Resume(n) == n \in stalled /\ stalled' = {} /\ UNCHANGED <<members, now, latest, stalls>>
 
 (* A member that has left may write until it ends. *)
 Acknowledges(n, value) ==
     /\ members' = [members EXCEPT ![n].store = Kept(@, {value})]
     /\ now' = value.at
     /\ latest' = [latest EXCEPT ![value.key] = value.at]
+    /\ UNCHANGED <<stalled, stalls>>
 
 Write(n, key, isLarge) ==
     /\ now <= Writes /\ n \in In({"ready", "left"}) \ Earlier
@@ -91,9 +121,15 @@ Sync(n, peer) ==
 
 HasFetched(me) == me.hasSynced /\ (me.requests = {} \/ ~On("contents"))
 
+(* StateSources.AwaitsAny: a member that is only silent may come back. *)
+IsLast(n) == (IF On("silent") THEN Running ELSE Awake(Running)) = {n}
+
+(* Without the rule, a probe period without an item ends the wait. *)
+IsQuiet(n) == \E request \in members[n].requests : request.from \in stalled
+
 BecomeReady(n) ==
     /\ n \in In({"joining"})
-    /\ HasFetched(members[n]) \/ Running = {n} \/ ~On("fetch")
+    /\ HasFetched(members[n]) \/ IsLast(n) \/ ~On("fetch") \/ (IsQuiet(n) /\ ~On("patience"))
     /\ Becomes(n, [members[n] EXCEPT !.phase = "ready", !.hasSynced = FALSE])
 
 -----------------------------------------------------------------------------
@@ -122,28 +158,48 @@ HandOverValue(n, successor, key) ==
     IN  /\ MayHandOver(n, successor) /\ successor \notin Earlier /\ value \in Unconfirmed(n)
         /\ members' = [members EXCEPT ![n].confirmed = {old \in @ : old.key # key} \cup {value},
                                       ![successor].store = IF successor \in Staying THEN Kept(@, {value}) ELSE @]
-        /\ UNCHANGED <<now, latest>>
+        /\ UNCHANGED <<now, latest, stalled, stalls>>
 
 HandOverLeaves(n, successor) ==
     /\ MayHandOver(n, successor) /\ ~members[n].isHeard
     /\ members' = [members EXCEPT ![n].isHeard = TRUE,
                                   ![successor].leaves = IF successor \in Staying THEN @ \cup members[n].leaves ELSE @]
-    /\ UNCHANGED <<now, latest>>
+    /\ UNCHANGED <<now, latest, stalled, stalls>>
 
 Ended == [NewMember EXCEPT !.phase = "ended"]
 
+(* Without the rule, the time of a leave is up at any moment of its transfer. *)
+IsOutOfTime(n) == ~On("progress") /\ members[n].confirmed # {}
+
+(* LastCall.HasUnexplainedSilence: without the rule, a member that hears nobody takes itself for the last. *)
+SeemsLast(n) == ~On("silent") /\ Awake(Staying) = {}
+
 End(n) ==
     /\ n \in In({"left"})
-    /\ n \in Earlier \/ (members[n].isHeard /\ (Unconfirmed(n) = {} \/ ~On("transfer")))
+    /\ \/ n \in Earlier \/ SeemsLast(n)
+       \/ members[n].isHeard /\ (Unconfirmed(n) = {} \/ ~On("transfer") \/ IsOutOfTime(n))
     /\ Becomes(n, Ended)
+
+(* R17.9: a member that has left takes values from one that stays.  It need *)
+(* not hand them back, unless it has other values that are unconfirmed.     *)
+TakeNews(n, source, key) ==
+    LET me == members[n]
+        value == members[source].store.table[key]
+    IN  /\ n \in In({"left"}) \ Earlier /\ source \in Staying \ Earlier /\ Lacks(me.store, value)
+        /\ Becomes(n, [me EXCEPT !.store = Kept(@, {value}),
+                                 !.confirmed = IF Unconfirmed(n) = {} THEN {old \in @ : old.key # key} \cup {value} ELSE @])
 
 Next ==
     \E n \in Node :
-        \/ Start(n) \/ BecomeReady(n) \/ Leave(n) \/ End(n)
-        \/ \E key \in Key, isLarge \in BOOLEAN : Write(n, key, isLarge)
-        \/ \E other \in Node \ {n} :
-            \/ Sync(n, other) \/ HandOverLeaves(n, other)
-            \/ \E key \in Key : Gossip(other, n, key) \/ Fetch(n, other, key) \/ HandOverValue(n, other, key)
+        \/ Resume(n)
+        \/ /\ n \notin stalled
+           /\ \/ Start(n) \/ BecomeReady(n) \/ Leave(n) \/ End(n) \/ Stall(n)
+              \/ \E key \in Key, isLarge \in BOOLEAN : Write(n, key, isLarge)
+              \/ \E other \in Awake(Node) \ {n} :
+                  \/ Sync(n, other) \/ HandOverLeaves(n, other)
+                  \/ \E key \in Key :
+                      \/ Gossip(other, n, key) \/ Fetch(n, other, key)
+                      \/ HandOverValue(n, other, key) \/ TakeNews(n, other, key)
 
 Spec == Init /\ [][Next]_vars
 
@@ -153,6 +209,7 @@ Spec == Init /\ [][Next]_vars
 AcknowledgedWritesSurvive ==
     \A key \in Key : latest[key] = 0 \/ \E n \in Running : members[n].store.table[key].at = latest[key]
 
+(* A ready member has what the ready members had at its start. *)
 ReadyMembersHaveTheState ==
     \A n \in In({"ready"}) : \A value \in members[n].settled : ~Lacks(members[n].store, value)
 
