@@ -30,7 +30,7 @@ public sealed partial class SwimNode
     /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
     /// <exception cref="ArgumentException">The tags are out of bounds; the message says which bound.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
     public async Task UpdateTagsAsync(
@@ -59,7 +59,7 @@ public sealed partial class SwimNode
     /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
     /// <exception cref="ArgumentException">The name or the payload is out of bounds.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.
     /// <see cref="SwimError.NoRoom"/>: it stores too many events.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
@@ -123,7 +123,7 @@ public sealed partial class SwimNode
     /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
     /// <exception cref="ArgumentException">The key or the value is out of bounds.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.
     /// <see cref="SwimError.NoRoom"/>: the shared state is full.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
@@ -205,7 +205,7 @@ public sealed partial class SwimNode
     /// <param name="cancellationToken">Cancels the query.</param>
     /// <exception cref="ArgumentException">An argument is out of bounds; the message names it.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.
     /// <see cref="SwimError.NoRoom"/>: it stores too many events.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>

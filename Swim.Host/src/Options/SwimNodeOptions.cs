@@ -161,8 +161,8 @@ public sealed partial record SwimNodeOptions
     public IReadOnlyList<ISeedProvider> SeedProviders { get; init; } = [];
 
     /// <summary>
-    /// How long a member waits for a seed to answer before it acts as a cluster of one, from zero to one day.
-    /// The default is 30 seconds.
+    /// How long a member waits for a seed to answer before it acts as a cluster of one, and for a shared state that
+    /// has stopped arriving, from zero to one day. The default is 30 seconds.
     /// </summary>
     /// <remarks>
     /// The member keeps trying its seeds afterwards. See <see cref="SwimNode.IsJoining"/>. With the default, jobs wait longer for
@@ -241,8 +241,8 @@ public sealed partial record SwimNodeOptions
     public bool LeaveOnDispose { get; init; } = true;
 
     /// <summary>
-    /// How long shutdown waits for the member to leave the cluster and to hand its data over: more than zero and
-    /// at most one day. The default is 2 seconds.
+    /// How long shutdown waits for the member to leave the cluster, and for each confirmation of its data: more than
+    /// zero and at most one day. The default is 2 seconds.
     /// </summary>
     public TimeSpan LeaveTimeout { get; init; } = DefaultLeaveTimeout;
 
