@@ -65,7 +65,7 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     /// <summary>Whether it knows a cluster, and may still lack the metadata of its members.</summary>
     public bool IsJoinIncomplete { get; init; }
 
-    /// <inheritdoc cref="MetadataDoubt.AwaitsSync"/>
+    /// <inheritdoc cref="JoinHandover.AwaitsSync"/>
     public bool AwaitsSync { get; init; }
 
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;

@@ -109,7 +109,13 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     /// </summary>
     private void AskStream(NodeIdentity other, PeerPath path, long since, Action ended)
     {
-        if (path.FrameSentAt < since)
+        // A member that is alone answers one that has left only when it knows of the leave, and the first Announce tells it that.
+        var announces =
+            member.IsDefunct ? 2
+            : path.FrameSentAt < since ? 1
+            : 0;
+
+        for (var count = 0; count < announces; count++)
         {
             new PathPacket(member, other)
             {

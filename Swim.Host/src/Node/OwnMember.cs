@@ -32,7 +32,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             Silences = parts.Silent.All,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
             IsJoinIncomplete = parts.Handovers.Doubt.IsActiveIn(life),
-            AwaitsSync = parts.Handovers.Doubt.AwaitsSync(life),
+            AwaitsSync = parts.Handovers.Joining.AwaitsSync,
             Seeds = parts.Joiner?.Known ?? KnownSeeds.None,
             HasChannels = Options.Streams && refusal?.IsWithdrawn != true,
             OfferRefusal = refusal,

@@ -3,6 +3,10 @@ namespace Swim.Host;
 /// <content>The operations of a running node.</content>
 public sealed partial class SwimNode
 {
+    // A member that has acted alone may fetch the state of a cluster later. A wait that has ended does not begin again for that.
+    private readonly Task _joined;
+    private volatile Task? _rejoined;
+
     /// <summary>
     /// Waits until the local member knows another active member for the first time. It keeps waiting while
     /// the member is alone.
@@ -24,7 +28,7 @@ public sealed partial class SwimNode
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
-        WaitForLifeAsync(life => life.HasState).WaitAsync(cancellationToken);
+        Life.HasState ? Task.CompletedTask : (_rejoined ?? _joined).WaitAsync(cancellationToken);
 
     /// <summary>
     /// Yields membership events, such as a member joining or failing. The first item has no event, and
@@ -106,7 +110,7 @@ public sealed partial class SwimNode
     /// <exception cref="SwimException"><see cref="SwimError.NotUndead"/>: the node is not Defunct.</exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
     public Task RejoinAsync(CancellationToken cancellationToken = default) =>
-        _loop.InvokeAsync(Stop.Rejoin, cancellationToken);
+        _loop.InvokeAsync(Rejoin, cancellationToken);
 
     /// <summary>
     /// Changes the protocol parameters of the running node. <see cref="SwimConfig.CanBecome"/> says which
@@ -144,5 +148,11 @@ public sealed partial class SwimNode
         }
 
         return _loop.InvokeAsync(() => Instance.SetConfig(config), cancellationToken);
+    }
+
+    private void Rejoin()
+    {
+        Stop.Rejoin();
+        _rejoined = WaitForLifeAsync(life => life.HasState);
     }
 }

@@ -73,6 +73,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         }
 
         Keys = new NodeKeys(_loop, _parts, WaitForLifeAsync(life => life.HasJoined));
+        _joined = WaitForLifeAsync(life => life.HasState);
         RunningNodes.Add(this);
 
         // A service first adds its own pages, to which those of the extensions yield.
@@ -258,9 +259,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     internal Task WaitForLifeAsync(Func<Life, bool> holds) =>
         _readers.WaitAsync(Member.Life, _loop.Post, holds);
 
-    /// <summary>Waits for the join and for the tags of the others, but not for the long values of the state.</summary>
-    internal Task WaitForTagsAsync() =>
-        WaitForLifeAsync(life => life.HasJoined && !_parts.Handovers.Doubt.AwaitsSync(life));
+    /// <summary>Waits for the join and for the tags of the others, but at the start not for the whole state.</summary>
+    internal Task WaitForTagsAsync() => _rejoined ?? WaitForLifeAsync(life => life.HasJoined);
 
     private async Task CloseAsync(CancellationToken limit)
     {

@@ -31,7 +31,7 @@ internal static class Exemptions
     // Shared state
     public static readonly Exemption UnconfirmedData = new(
         "docs/sharing.md",
-        "An acknowledged write is lost only if every member that had it crashed, or stayed out of reach until its stop ran out of time."
+        "an acknowledged write is lost only if every member that had it crashed, or stayed out of reach until its stop ran out of time."
     );
     public static readonly Exemption EventsInFaults = new(
         "docs/sharing.md",

@@ -35,8 +35,19 @@ internal sealed class Departure(
     /// <summary>Whether the member cannot know that it is the last, because it has met nobody and could not ask its seeds.</summary>
     public bool MayMissCluster => HasMetNobody && seeds().HaveFailed;
 
+    /// <summary>Whether a packet has come during the leave, or just before it.</summary>
+    public bool HasHeard { get; set; }
+
+    /// <summary>Whether members have gone without a leave, and their closed ports may as well be a firewall around this member.</summary>
+    public bool MayBeBlocked =>
+        !HasHeard
+        && member.Snapshot.MembershipState.Any(one => one.IsActive || SilentCalls.IsSilent(member, one));
+
     /// <summary>The seeds that a search asks.</summary>
     public AskedSeeds SeedsToTell => _tellsSeeds ? seeds() : AskedSeeds.None;
+
+    /// <summary>Notes a reply, and returns whether its sender had been taken for ended.</summary>
+    public bool NoteAlive(NodeIdentity other) => _ended.Remove(other);
 
     public void NoteProgress() => _advancedAt = clock.Now;
 

@@ -23,13 +23,16 @@ internal enum RoundState
 }
 
 /// <summary>
-/// One attempt of a leaving member to find a successor, and to transfer its unconfirmed data there. If the successor stalls, the round tries a
+/// One attempt of a leaving member to find a successor, and to transfer its unconfirmed data there. If the successor falls silent, the round tries a
 /// further one. It keeps the stalled transfer, because a link may be only slow, and a transfer that began anew each time would never end.
 /// </summary>
 internal abstract class HandoverRound
 {
     // If so many successors stall, the fault is likely to be this member's own. Each of them confirms something, which prolongs the stop.
     private const int MaxAttempts = 3;
+
+    // On a slow link a request can wait behind a megabyte of contents that the successor has asked for. A stream gives up after this time too.
+    private static readonly TimeSpan MaxQueueTime = TimeSpan.FromSeconds(10);
 
     private readonly List<Attempt> _attempts = [];
 
@@ -57,6 +60,15 @@ internal abstract class HandoverRound
     /// <summary>Data that was written before the first lookup of the seeds has ended waits for that lookup.</summary>
     protected bool HasAskedAll => Search.IsExhausted && (Departure.SeedsToTell.AreComplete || !Data.Any);
 
+    protected bool IsSuccessorAnswering => _attempts.Exists(one => IsReachable(one, 2 * Times.Stall));
+
+    /// <summary>Whether nothing was confirmed for the time of a handover, and no request may still be waiting in a stream.</summary>
+    protected bool HasStalled =>
+        Departure.StalledFor >= Times.Handover
+        && !(
+            Departure.StalledFor < MaxQueueTime && _attempts.Exists(one => IsReachable(one, Times.Handover))
+        );
+
     protected abstract bool IsOutOfTime { get; }
 
     /// <summary>Makes the request by which the search asks a member whether it stays.</summary>
@@ -67,7 +79,10 @@ internal abstract class HandoverRound
         Search.Take(reply);
         Departure.Refusals.Take(reply, Search);
 
-        if (_attempts.Find(one => one.Requests.Peer == reply.Sender)?.Requests.Take(reply) != true)
+        var attempt = _attempts.Find(one => one.Requests.Peer == reply.Sender);
+        attempt?.HeardAt = Departure.Clock.Now;
+
+        if (attempt?.Requests.Take(reply) != true)
         {
             return;
         }
@@ -107,9 +122,19 @@ internal abstract class HandoverRound
     private bool IsStalled(Attempt attempt) =>
         Departure.Clock.GetElapsedTime(attempt.Requests.AdvancedAt) >= Times.Stall;
 
+    private bool IsReachable(Attempt attempt, TimeSpan within) =>
+        Departure.Clock.GetElapsedTime(attempt.HeardAt) < within
+        && !Member.Paths.FailsToDial(attempt.Requests.Peer);
+
     /// <summary>A ready member is preferred, because a joining member may not have found the rest of its cluster.</summary>
     private Attempt? TryBeginTransfer()
     {
+        // A second transfer would only take half of a slow link.
+        if (_attempts.Count == MaxAttempts || IsSuccessorAnswering)
+        {
+            return null;
+        }
+
         var able = Search
             .Found.Where(reply =>
                 IsAble(reply) && !_attempts.Exists(one => one.Requests.Peer == reply.Sender)
@@ -118,16 +143,14 @@ internal abstract class HandoverRound
             .ToList();
         var best = able.Find(reply => reply.Role != HandoverRole.Joining && Data.Suits(reply.Sender));
 
-        if (
-            _attempts.Count == MaxAttempts
-            || (best ?? (Search.HasSettled ? able.FirstOrDefault() : null)) is not { } successor
-        )
+        if ((best ?? (Search.HasSettled ? able.FirstOrDefault() : null)) is not { } successor)
         {
             return null;
         }
 
         var attempt = new Attempt(Departure.CreateTransfer(successor.Sender), Member.Snapshot.Data);
         Load(attempt.Requests, attempt.Data, successor);
+        attempt.HeardAt = Departure.Clock.Now;
         _attempts.Add(attempt);
         Departure.NoteProgress();
         return attempt;
@@ -176,6 +199,8 @@ internal abstract class HandoverRound
     /// <param name="Data">The snapshot that the transfer hands over.</param>
     private sealed record Attempt(Transfer Requests, SharedData<NodeIdentity> Data)
     {
+        public HandoverTime HeardAt { get; set; }
+
         public HandoverTime DoubtAt { get; set; }
     }
 }

@@ -53,7 +53,7 @@ internal sealed class Handovers
         Doubt = new(member);
         var contents = new ContentRequests(member, Sender);
         var changes = new RecentChanges(member, Sender);
-        var joining = new JoinHandover(
+        Joining = new JoinHandover(
             member,
             clock,
             Doubt,
@@ -76,14 +76,14 @@ internal sealed class Handovers
         var news = new NewsRequests(member, Sender, Leaving);
         var calls = new SilentCalls(member, Sender, seeds, () => news.IsAnswered);
         var pieces = new ItemPieces(member);
-        var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, joining);
+        var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, Joining);
         var receiver = new HandoverReceiver(member, Sender, answers, contents, Doubt)
         {
-            Replied = (Action<HandoverReply>)joining.Take + Leaving.Take + news.Take,
+            Replied = (Action<HandoverReply>)Joining.Take + Leaving.Take + news.Take,
             Refused = (Action<NodeIdentity>)Leaving.NoteRefusal + calls.AnswerRefusal,
-            Offered = joining.NoteOffered,
+            Offered = Joining.NoteOffered,
         };
-        Features = [receiver, RecentLeaves, contents, joining, Leaving, changes, news, calls, pieces];
+        Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, calls, pieces];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;
@@ -91,6 +91,7 @@ internal sealed class Handovers
 
     public HandoverSender Sender { get; }
     public MetadataDoubt Doubt { get; }
+    public JoinHandover Joining { get; }
     public LeaveHandover Leaving { get; }
     public RecentLeaves RecentLeaves { get; }
     public Feature[] Features { get; }

@@ -24,12 +24,16 @@ internal sealed class JoinHandover(
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
     private StateFetch? _fetch;
+    private volatile bool _awaitsSync;
     private long _beganAt;
     private HandoverTime _readyAt;
 
     public override bool IsPolled => _fetch is not null;
 
     public TimeSpan ReadyFor => clock.GetElapsedTime(_readyAt);
+
+    /// <summary>Whether the member is fetching, and may lack even short values. Any thread may read it.</summary>
+    public bool AwaitsSync => _awaitsSync;
 
     private TimeSpan Period => member.Options.Config.ProbePeriod;
 
@@ -86,6 +90,7 @@ internal sealed class JoinHandover(
         }
 
         var waited = member.Clock.GetElapsedTime(_beganAt);
+        _awaitsSync = fetch.AwaitsSync;
 
         if (!member.Life.Now.IsFetching)
         {
@@ -118,6 +123,7 @@ internal sealed class JoinHandover(
     private void Begin()
     {
         _fetch = createFetch();
+        _awaitsSync = true;
         _beganAt = member.Clock.Now;
         doubt.Begin();
         DueAt = 0;
@@ -134,6 +140,7 @@ internal sealed class JoinHandover(
 
         _readyAt = clock.Now;
         _fetch = null;
+        _awaitsSync = false;
 
         if (member.Life.Now.IsFetching)
         {

@@ -30,6 +30,7 @@ internal sealed class LeaveHandover(
 
     // When to repeat a round that has failed. It stays set during that repetition, which does not delay the end of a stop.
     private long? _retryAt;
+    private long? _heardAt;
     private int _steps;
     private Action? _left;
     private Action? _done;
@@ -57,6 +58,7 @@ internal sealed class LeaveHandover(
         }
 
         _departure = createDeparture();
+        _departure.HasHeard = member.Clock.Now - _heardAt < member.Options.Config.ProbeRtt.Ticks;
 
         if (member.Options.Config.Syncs && _departure.Data.Any)
         {
@@ -109,12 +111,24 @@ internal sealed class LeaveHandover(
         }
     }
 
-    public void Take(HandoverReply reply) => _round?.Take(reply);
+    public void Take(HandoverReply reply)
+    {
+        if (_departure?.NoteAlive(reply.Sender) == true && member.Life.Now.IsFinishing)
+        {
+            BeginLateRound();
+        }
+
+        _round?.Take(reply);
+    }
 
     public void NoteRefusal(NodeIdentity other) => (_round as LeaveRound)?.NoteRefusal(other);
 
-    public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel) =>
+    public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
+    {
+        _heardAt = member.Clock.Now;
+        _departure?.HasHeard = true;
         DueAt = _round is null ? DueAt : 0;
+    }
 
     /// <summary>A member that arrives while the last one stops can still get its data.</summary>
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)

@@ -26,7 +26,7 @@ internal sealed class LeaveRound : HandoverRound
         _lastCall = departure.CreateLastCall(leaves.Latest, Search);
     }
 
-    protected override bool IsOutOfTime => Departure.StalledFor >= Times.Handover;
+    protected override bool IsOutOfTime => HasStalled;
 
     /// <summary>A joining member waits for the first handover of a member that was ready, but not for its later writes.</summary>
     private bool IsAwaited => Departure.WasReady && Data.IsAll && Data.Any;
@@ -96,7 +96,7 @@ internal sealed class LeaveRound : HandoverRound
             return CallLast();
         }
 
-        var isUnsure = _lastCall.HasUnexplainedSilence || Departure.MayMissCluster;
+        var isUnsure = _lastCall.HasUnexplainedSilence || Departure.MayMissCluster || Departure.MayBeBlocked;
         return Data.Any && isUnsure ? RoundState.GivenUp : RoundState.Needless;
     }
 
@@ -105,7 +105,12 @@ internal sealed class LeaveRound : HandoverRound
     {
         var silent = Search.SilentMembers.Take(OfferedMembers);
 
-        if (Departure.StalledFor < Times.LastOffer || !silent.Any() || Data.TakeNewest() is not [_, ..] items)
+        if (
+            Departure.StalledFor < Times.LastOffer
+            || IsSuccessorAnswering
+            || !silent.Any()
+            || Data.TakeNewest() is not [_, ..] items
+        )
         {
             return;
         }

@@ -15,9 +15,6 @@ internal sealed class MetadataDoubt(HostedMember member)
     /// <summary>Any thread may call it, and so may see a member fetching just before the loop has begun the doubt.</summary>
     public bool IsActiveIn(Life life) => _hasBegun ? _isActive : life.IsFetching;
 
-    /// <summary>Whether the member is fetching, and no sync has brought it the tags and the short values yet. Any thread may call it.</summary>
-    public bool AwaitsSync(Life life) => life.IsFetching && IsActiveIn(life);
-
     public void Begin()
     {
         _isActive = true;

@@ -33,13 +33,19 @@ internal sealed class StateFetch(
     private bool _hasSyncThatCounts;
     private bool _hadItemsOfReady;
 
+    // A seed that was still silent when this member took the cluster for a new one.
+    private NodeIdentity? _silentSeed;
+
     public StateSources Sources { get; } = new(member, sender, clock);
 
     /// <summary>How long nothing has arrived that the fetch needs.</summary>
     public TimeSpan StalledFor => member.Clock.GetElapsedTime(_advancedAt);
 
     /// <summary>Whether values may be missing, and not only tags or ages.</summary>
-    public bool MayLackValues => _missing.HasValues || !(_hasSyncThatCounts || _hadItemsOfReady);
+    public bool MayLackValues => _missing.HasValues || AwaitsSync;
+
+    /// <summary>Whether even short values may be missing.</summary>
+    public bool AwaitsSync => !(_hasSyncThatCounts || _hadItemsOfReady);
 
     public void Take(HandoverReply reply)
     {
@@ -139,13 +145,17 @@ internal sealed class StateFetch(
 
     /// <summary>Says what is missing at the end of the fetch, as a sentence for the log; null if there is no sign of a gap.</summary>
     /// <param name="hasGivenUp">Whether a source may still exist.</param>
-    public string? DescribeMissing(bool hasGivenUp) =>
-        _missing.Describe()
-        ?? (
-            MayLackValues && !Sources.HasHandover && (hasGivenUp || Sources.HasLostItems)
-                ? "No sync with a ready member has completed, so any value may be missing"
+    public string? DescribeMissing(bool hasGivenUp)
+    {
+        var mayLackAny = AwaitsSync && !Sources.HasHandover && (hasGivenUp || Sources.HasLostItems);
+        return _missing.Describe()
+            ?? (
+                mayLackAny ? "No sync with a ready member has completed, so any value may be missing"
+                : _silentSeed is { } seed
+                    ? $"All members that have answered are new, and the silent seed {seed.EndPoint} may have values"
                 : null
-        );
+            );
+    }
 
     private void NoteProgress() => _advancedAt = member.Clock.Now;
 
@@ -170,11 +180,33 @@ internal sealed class StateFetch(
                 && Sources.AreAllJoining
             )
         )
-        && !Sources.AwaitsAny(_missing.HasValues);
+        && !Sources.AwaitsAny(_missing.HasValues)
+        && !AwaitsSeed();
+
+    /// <summary>A silent seed may be a member that is paused. It may also not exist yet, so a new cluster waits for it only as long as writes do.</summary>
+    private bool AwaitsSeed()
+    {
+        var silent = seeds()
+            .Addresses.Where(seed =>
+                member.Networks.Allows(seed) && !member.Snapshot.TryGetMember(seed, out _)
+            )
+            .ToList();
+
+        if (Sources.HasHandover || !Sources.AwaitsEndOf(silent))
+        {
+            return false;
+        }
+
+        var isOver =
+            clock.GetElapsedTime(_beganAt)
+            >= JoinHandover.PatiencePeriods * member.Options.Config.ProbePeriod;
+        _silentSeed = isOver ? silent.Find(seed => Sources.AwaitsEndOf([seed])) : null;
+        return !isOver;
+    }
 
     /// <summary>Whether no member can bring what is missing. A member of an earlier release that has left gets a moment to begin its handover.</summary>
     private bool HasNoSource() =>
-        (_hasSyncThatCounts ? Sources.AreAllJoining : member.Snapshot.Members.Count == 0)
+        member.Snapshot.Members.Count == 0
         && !Sources.AwaitsAny(_missing.HasValues)
         && (Sources.HasHandover || StalledFor >= member.Options.Config.ProbeRtt);
 

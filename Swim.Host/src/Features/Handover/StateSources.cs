@@ -19,7 +19,9 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
     // For each member that has said that it is ready, the latest time from which it can have been, and the sum of its items.
     private readonly Dictionary<NodeIdentity, (HandoverTime Since, ulong? Digest)> _ready = [];
     private readonly HashSet<NodeIdentity> _joining = [];
-    private readonly HashSet<NodeIdentity> _gone = [];
+
+    // The members that were active during the fetch and are not any more, with the time of that change.
+    private readonly Dictionary<NodeIdentity, HandoverTime> _gone = [];
     private readonly HashSet<NodeIdentity> _ended = [];
     private readonly Dictionary<NodeIdentity, LeaverSign> _signs = [];
     private readonly uint _number = sender.DrawNumber();
@@ -77,7 +79,7 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
         }
     }
 
-    public void NoteDown(NodeIdentity other) => _gone.Add(other);
+    public void NoteDown(NodeIdentity other) => _gone[other] = clock.Now;
 
     /// <summary>The end of a handover is final, although requests can overtake each other.</summary>
     public void NoteSign(NodeIdentity leaver, LeaverSign sign)
@@ -85,7 +87,7 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
         if (RecentLeaves.HasLeft(member, leaver) && sign > _signs.GetValueOrDefault(leaver))
         {
             _signs[leaver] = sign;
-            _gone.Add(leaver);
+            _gone.TryAdd(leaver, clock.Now);
         }
     }
 
@@ -121,9 +123,13 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
 
     /// <summary>Returns whether a member that is no longer active may still bring items, and checks whether such members have ended.</summary>
     /// <param name="lacksValues">Whether values are known to be missing. An earlier release does not say that it is handing over.</param>
-    public bool AwaitsAny(bool lacksValues)
+    public bool AwaitsAny(bool lacksValues) =>
+        AwaitsEndOf(_gone.Keys.Where(one => MayBringItems(one, lacksValues)));
+
+    /// <summary>Returns whether any of these addresses may have a process, and checks their ports.</summary>
+    public bool AwaitsEndOf(IEnumerable<NodeIdentity> silent)
     {
-        var awaited = _gone.Where(one => !_ended.Contains(one) && MayBringItems(one, lacksValues));
+        var awaited = silent.Where(one => !_ended.Contains(one));
 
         if (clock.HasReached(_checkAt) && awaited.Take(MaxChecks).ToList() is [_, ..] checkable)
         {
@@ -136,10 +142,17 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
 
     private Standing StandingOf(NodeIdentity other) => member.Snapshot.StandingOf(other);
 
-    private bool MayBringItems(NodeIdentity other, bool lacksValues) =>
-        RecentLeaves.HasLeft(member, other)
-            ? _signs.TryGetValue(other, out var sign)
-                ? sign == LeaverSign.IsHandingOver
-                : lacksValues && _ready.ContainsKey(other)
-            : StandingOf(other) == Standing.Silent && !IsJoining(other);
+    private bool MayBringItems(NodeIdentity other, bool lacksValues)
+    {
+        if (!RecentLeaves.HasLeft(member, other))
+        {
+            return StandingOf(other) == Standing.Silent && !IsJoining(other);
+        }
+
+        // Gossip can bring a leave before the sign of its member.
+        return _signs.TryGetValue(other, out var sign)
+            ? sign == LeaverSign.IsHandingOver
+            : _ready.ContainsKey(other)
+                && (lacksValues || clock.GetElapsedTime(_gone[other]) < member.Options.Config.ProbeRtt);
+    }
 }

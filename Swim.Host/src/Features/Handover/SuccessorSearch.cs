@@ -118,6 +118,15 @@ internal sealed class SuccessorSearch(
                 : member.Networks.Allows(other)
         );
 
+    /// <summary>Where datagrams do not pass, a proxy that restarts looks like the end of its member, and that mistake would lose data.</summary>
+    private void NoteEnded(NodeIdentity other)
+    {
+        if (IsSeed(other) || member.Paths.TrustsClosedPort(other, wasConnected: false))
+        {
+            ended.Add(other);
+        }
+    }
+
     private void Ask(Candidate candidate)
     {
         var other = candidate.Identity;
@@ -125,7 +134,7 @@ internal sealed class SuccessorSearch(
         // The check goes first, because a machine reports only a few closed ports in a row.
         if (candidate.Sends == 1)
         {
-            member.Paths.CheckEnded(other, () => ended.Add(other));
+            member.Paths.CheckEnded(other, () => NoteEnded(other));
         }
 
         if (IsSeed(other))

@@ -2,7 +2,7 @@ namespace Swim.Host.Tests.Simulated.Sharing;
 
 /// <summary>
 /// R17.7: a member that turns healthy has each value that all ready members had at its start, if a member that it has met still has that value.
-/// The only exception is a member that has made no progress for <c>AloneAfter</c>, and has said so.
+/// The only exception is a member that has made no progress for <c>AloneAfter</c>, and has said so. That member then counts as ready for others.
 /// </summary>
 internal sealed class ReadinessChecker
 {
@@ -11,14 +11,16 @@ internal sealed class ReadinessChecker
     private readonly List<VirtualProcess> _peers;
     private readonly HashSet<VirtualProcess> _met = [];
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _missing;
+    private readonly List<ReadinessChecker> _all;
     private double _advancedAt;
     private bool _hasWaitedInVain;
 
-    /// <param name="earlier">The checkers of the processes that have started before. One of those may become ready, and be the peer of this one.</param>
+    /// <param name="earlier">The checkers of the processes that have started before, to which the caller adds this and all later ones.</param>
     public ReadinessChecker(FaultRun run, VirtualProcess process, List<ReadinessChecker> earlier)
     {
         _run = run;
         _process = process;
+        _all = earlier;
         _peers = run.Fleet.Running.FindAll(one =>
             one != process && one.Parts.ReadReadiness() == Readiness.Ready
         );
@@ -36,12 +38,21 @@ internal sealed class ReadinessChecker
                 entry.Id == TestLog.JoinIncomplete
                 && Now - _advancedAt >= process.Member.Options.AloneAfter.TotalSeconds - 0.001;
 
+        process.Member.Life.When(
+            life => life.Stage != LifeStage.Seeking,
+            () =>
+                _hasWaitedInVain |=
+                    Now - process.StartedAt >= process.Member.Options.AloneAfter.TotalSeconds - 0.001
+        );
+
         // The failure is thrown later, because the member catches what its callbacks throw.
         process.Member.Life.When(life => life.Stage >= LifeStage.Ready, () => run.Cluster.After(0, Check));
     }
 
     /// <summary>Whether the member was checked for at least one value.</summary>
     public bool HasChecked { get; private set; }
+
+    private bool HasGivenUp => _hasWaitedInVain && _missing.Count > 0 && _process.IsRunning;
 
     private double Now => _run.Cluster.Seconds;
 
@@ -64,14 +75,14 @@ internal sealed class ReadinessChecker
         if (_missing.TryGetValue(item.Key, out var settled) && item.Version >= settled.Version)
         {
             _missing.Remove(item.Key);
-            _advancedAt = Now;
+            _advancedAt = item.Version == settled.Version ? Now : _advancedAt;
             HasChecked = true;
         }
     }
 
     private void Check()
     {
-        if (_process.Member.Life.Now.Stage == LifeStage.Ready && !_hasWaitedInVain)
+        if (_process.Member.Life.Now.Stage == LifeStage.Ready && !_all.Exists(one => one.HasGivenUp))
         {
             Assert.True(
                 _missing.Count == 0 || !_met.Any(one => one.IsRunning),

@@ -122,6 +122,50 @@ public sealed class SlowJoinTests
         AssertReadyWithAll(next, within: 2);
     }
 
+    [Fact]
+    public void R17_7_two_members_that_start_while_the_old_one_stalls_do_not_take_themselves_for_a_new_cluster()
+    {
+        var next = StartTwoWhileOldStalls(seconds: 2);
+
+        AssertReadyWithAll(next, within: 4);
+    }
+
+    [Fact]
+    public void R17_7_a_new_cluster_waits_three_probe_periods_for_a_silent_seed_and_names_it()
+    {
+        var next = StartTwoWhileOldStalls(seconds: 60);
+
+        Assert.InRange(_cluster.Within(4, () => next.Process.IsReady), 3, 4);
+        Assert.Contains(
+            $"seed {_old.EndPoint}",
+            Assert.Single(next.Process.Log.Entries(TestLog.JoinIncomplete)).Message
+        );
+    }
+
+    [Fact]
+    public void R17_7_a_member_keeps_fetching_from_one_that_leaves_and_rejoins()
+    {
+        var next = StartBehind(megabits: 2);
+        _cluster.Run(1);
+
+        _old.Process.Leave();
+        _cluster.After(1, _old.Process.Rejoin);
+
+        AssertReadyWithAll(next, within: 50);
+    }
+
+    /// <summary>Returns the older of the two.</summary>
+    private VirtualMachine StartTwoWhileOldStalls(double seconds)
+    {
+        _old.Process.Pause(seconds);
+        var first = _cluster.Add(Defaults, _old);
+        var second = _cluster.Add(Defaults, _old, first);
+        first.Start();
+        _cluster.Run(0.01);
+        second.Start();
+        return first;
+    }
+
     private VirtualMachine StartBehind(double megabits)
     {
         var next = _cluster.Add(Defaults, _old);

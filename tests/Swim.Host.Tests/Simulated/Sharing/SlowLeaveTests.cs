@@ -148,17 +148,59 @@ public sealed class SlowLeaveTests
         Assert.Contains("values: 1,", Assert.Single(Warnings).Message);
     }
 
-    [Fact]
-    public void R17_8_a_member_is_the_last_if_the_port_of_a_silent_member_is_closed()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void R17_8_a_member_that_has_looked_ended_for_a_moment_gets_the_later_writes(bool passesOnlyTcp)
     {
+        _stays.ForwardsOnlyTcp = passesOnlyTcp;
+        _cluster.Run(30);
+        _stays.RejectsTcp = _stays.RejectsUdp = true;
+        _cluster.After(0.3, () => _stays.RejectsTcp = _stays.RejectsUdp = false);
         Write(count: 1, bytes: 10);
-        _stays.Crash();
+
+        _leaver.Process.Stop(finishSeconds: passesOnlyTcp ? 0 : 5);
+        _cluster.After(3, () => Write(count: passesOnlyTcp ? 0 : 2, bytes: 10));
+
+        _cluster.Within(6, () => !_leaver.IsRunning);
+        Assert.Equal((passesOnlyTcp ? 1 : 2, 0), (Arrived, Warnings.Count));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void R17_8_a_member_that_finds_only_closed_ports_ends_at_once_and_names_its_data(bool isFirewall)
+    {
+        _leaver.RejectsTcp = _leaver.RejectsUdp = isFirewall;
+
+        if (!isFirewall)
+        {
+            _stays.Crash();
+        }
+
         _cluster.Run(20);
+        Write(count: 1, bytes: 10);
 
         _leaver.Process.DisposeNode();
 
         _cluster.Within(0.1, () => !_leaver.IsRunning);
-        Assert.Empty(Warnings);
+        Assert.Contains("values: 1,", Assert.Single(Warnings).Message);
+    }
+
+    [Fact]
+    public void R17_8_a_member_is_not_the_last_while_another_is_only_silent()
+    {
+        var third = _cluster.Start(Defaults, _leaver);
+        _cluster.Run(2);
+        _cluster.Split(_stays);
+        _cluster.Run(20);
+        Write(count: 1, bytes: 10);
+
+        third.Process.DisposeNode();
+        _leaver.Process.DisposeNode();
+
+        _cluster.Within(1, () => !_leaver.IsRunning);
+        Assert.Contains("values: 1,", Assert.Single(Warnings).Message);
     }
 
     private static byte[] ValueOf(int bytes) =>

@@ -51,7 +51,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
         process.Told += occurred => Follow(process, occurred);
         process.Log.OnLog += entry =>
             Require(
-                !Warnings.Contains(entry.Id) || IsUnanswered(process, entry),
+                !Warnings.Contains(entry.Id) || IsUnanswered(process, entry) || LacksTags(process, entry),
                 $"Needless warning at {process}: {entry.Message}"
             );
 
@@ -126,6 +126,14 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
     private bool IsUnanswered(VirtualProcess process, LogEntry entry) =>
         entry.Id == TestLog.DataNotHandedOver
         && Fleet.Running.TrueForAll(other => other == process || other.IsStopping || other.IsPaused);
+
+    /// <summary>A member that has all values does not wait long for tags, and rightly says that it lacks some.</summary>
+    private bool LacksTags(VirtualProcess process, LogEntry entry) =>
+        entry.Id == TestLog.JoinIncomplete
+        && Fleet.Running.Exists(other =>
+            entry.Message.Contains($"tags of {other.Identity.EndPoint}", StringComparison.Ordinal)
+            && process.Member.Snapshot.Data.Lacks(other.Member.Snapshot.Data.MetadataOf(other.Identity)!)
+        );
 
     private void CheckIfServing(VirtualProcess process)
     {

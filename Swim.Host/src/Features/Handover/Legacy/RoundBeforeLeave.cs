@@ -7,18 +7,10 @@ namespace Swim.Host;
 internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
     : HandoverRound(member, departure)
 {
-    // Such a member asks for all contents at once, so on a slow link the requests of this round can wait behind a megabyte of them.
-    private static readonly TimeSpan MaxQueueTime = TimeSpan.FromSeconds(10);
-
     private readonly HandoverTime _beganAt = departure.Clock.Now;
-    private HandoverTime _reachableUntil;
 
-    /// <summary>Whether a transfer advances, or waits in a stream, that no member could take after the leave.</summary>
-    public bool IsNeeded =>
-        HasSuccessor
-        && Search.Found.All(IsAble)
-        && Departure.StalledFor
-            < (Departure.Clock.HasReached(_reachableUntil) ? Times.Handover : MaxQueueTime);
+    /// <summary>Whether a transfer is under way that no member could take after the leave.</summary>
+    public bool IsNeeded => HasSuccessor && !HasStalled && Search.Found.All(IsAble);
 
     protected override bool IsOutOfTime => IsLate && !IsNeeded;
 
@@ -27,16 +19,6 @@ internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
     private TimeSpan Waited => Departure.Clock.GetElapsedTime(_beganAt);
 
     public override HandoverRequest QuestionFor(NodeIdentity other) => HandoverRequest.Status;
-
-    public override void Take(HandoverReply reply)
-    {
-        base.Take(reply);
-
-        if (IsAble(reply) && !Member.Paths.FailsToDial(reply.Sender))
-        {
-            _reachableUntil = Departure.Clock.After(Times.RoundBeforeLeave);
-        }
-    }
 
     protected override bool IsAble(HandoverReply reply) => reply is EarlierReply;
 
