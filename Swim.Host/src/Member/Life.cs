@@ -101,7 +101,7 @@ internal sealed record Life
     }
 
     /// <summary>A member that has acted alone, and now lets a newcomer in, has all that there is. Any other member must fetch the items.</summary>
-    /// <param name="joins">Whether the other member was there first.</param>
+    /// <param name="joins">Whether the state may be elsewhere.</param>
     public Life Meet(bool joins) => Become(HoldsWrites || joins ? LifeStage.Fetching : LifeStage.Ready);
 
     public Life ReleaseWrites() => (this with { HoldsWrites = false }).Settled();

@@ -25,7 +25,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
         var snapshot = instance.Snapshot;
         var current = snapshot.ConnectionState switch
         {
-            ConnectionState.Active when life.HasMetNobody => life.Meet(Joins(snapshot)),
+            ConnectionState.Active when life.HasMetNobody => life.Meet(Joins(life, snapshot)),
             ConnectionState.Defunct when snapshot.HasLeft && life.Stage < LifeStage.Left => life.Become(
                 LifeStage.Left
             ),
@@ -41,7 +41,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
         // The snapshot does not show a first member that has left again within the same step.
         if (kind == SwimEventKind.Active && _life.HasMetNobody)
         {
-            Publish(_life.Meet(Joins(instance.Snapshot)));
+            Publish(_life.Meet(Joins(_life, instance.Snapshot)));
         }
         else if (kind == SwimEventKind.Defunct)
         {
@@ -75,15 +75,22 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
     /// <summary>Runs a write of a state when it no longer has to wait, which is at the member's stop at the latest.</summary>
     public void WhenWritable(Action write) => When(life => !life.HoldsWrites, write);
 
-    /// <summary>R16.4: a member lets an older one in if it could not join through it, or has been alone for long. That one may have the state.</summary>
-    private bool Joins(SwimSnapshot<NodeIdentity> snapshot) =>
+    /// <summary>
+    /// R17.7: whether the state may be elsewhere, although this member has let the other in. That is so while it still seeks a cluster, and if the
+    /// other is older.
+    /// </summary>
+    private bool Joins(Life life, SwimSnapshot<NodeIdentity> snapshot) =>
         snapshot.IsInFirstSync
         || (
             instance.Config.Syncs
-            && snapshot.Members.Any(one =>
-                one.Identity.Generation + ClockToleranceMicroseconds < snapshot.Identity.Generation
+            && (
+                life.Stage == LifeStage.Seeking
+                || snapshot.Members.Any(one => IsOlder(one.Identity, snapshot.Identity))
             )
         );
+
+    private static bool IsOlder(NodeIdentity other, NodeIdentity own) =>
+        other.Generation + ClockToleranceMicroseconds < own.Generation;
 
     private void Publish(Life next)
     {

@@ -37,6 +37,10 @@ internal static class Exemptions
         "docs/sharing.md",
         "A crash or a network fault can keep an event or a leave from some members."
     );
+    public static readonly Exemption SeedsLookClosed = new(
+        "docs/sharing.md",
+        "It takes itself for the only instance, so what it writes ends with it, without a warning."
+    );
     public static readonly Exemption WritesByClock = new(
         "docs/sharing.md",
         "A write can lose to an earlier write that its member has not received yet."

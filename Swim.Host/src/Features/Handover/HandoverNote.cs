@@ -50,11 +50,10 @@ internal enum LeaverSign : byte
 
 internal static class HandoverRoles
 {
-    /// <summary>A member that seeks a cluster counts as ready once it writes as in a partition.</summary>
     public static HandoverRole ToRole(this Life life) =>
         life.IsDefunct ? HandoverRole.Left
-        : life.IsFetching || (life.HasMetNobody && life.HoldsWrites) ? HandoverRole.Joining
-        : HandoverRole.Ready;
+        : life.HasState ? HandoverRole.Ready
+        : HandoverRole.Joining;
 }
 
 /// <summary>

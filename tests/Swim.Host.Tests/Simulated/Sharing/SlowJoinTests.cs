@@ -143,6 +143,23 @@ public sealed class SlowJoinTests
     }
 
     [Fact]
+    public void R17_7_a_member_that_still_seeks_a_cluster_is_not_ready_when_it_lets_a_newcomer_in()
+    {
+        _old.Process.Pause(60);
+        var both = new[] { _cluster.Start(Defaults, _old), _cluster.Start(Defaults, _old) };
+        _cluster.Run(5);
+
+        both[0]
+            .Do(() =>
+                both[0]
+                    .Member.Instance.Announce(NodeIdentity.Unknown(both[1].EndPoint), both[0].Member.Runtime)
+            );
+        _cluster.Run(0.1);
+
+        Assert.All(both, one => Assert.False(one.Process.IsReady));
+    }
+
+    [Fact]
     public void R17_7_a_member_keeps_fetching_from_one_that_leaves_and_rejoins()
     {
         var next = StartBehind(megabits: 2);

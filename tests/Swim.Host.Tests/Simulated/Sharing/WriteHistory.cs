@@ -115,6 +115,17 @@ internal sealed class WriteHistory(FaultRun run)
                 )
             : [];
 
+    private bool WasBehindFirewall(VirtualProcess writer) =>
+        writer.EndedAt is { } end
+        && !writer.Events.Exists(one => one.Kind == SwimEventKind.MemberUp)
+        && (
+            run.Timeline.Has(Harm.ForgedEnd, writer.StartedAt, end)
+            || (
+                run.Timeline.Has(Harm.NoDatagrams, writer.StartedAt, end)
+                && run.Timeline.Has(Harm.BrokenTcp, writer.StartedAt, end)
+            )
+        );
+
     private bool IsDelayed(double since) => run.Timeline.Has(Faults, since - AftermathSeconds, Now);
 
     /// <summary>A write that still exists may be late during faults. One that no longer exists is judged by the ends of the members that had it.</summary>
@@ -127,5 +138,6 @@ internal sealed class WriteHistory(FaultRun run)
             Holders.Survives(write)
                 ? !IsSettled && IsDelayed(Now)
                 : run.Excuses(Exemptions.UnconfirmedData, Holders.MayBeLost(write))
+                    || run.Excuses(Exemptions.SeedsLookClosed, WasBehindFirewall(write.Writer))
         );
 }
