@@ -82,8 +82,12 @@ public sealed class WaitingMessageTests : ChannelTest
         {
             var pod = Cluster.Start(Defaults, subscriber);
             pod.HidesClosedPorts = true;
+            pod.Messages.Call(_ => { });
+            Cluster.Within(0.02, () => pod.Sees(subscriber));
+
+            // A change of the offer is gossiped at once, so it overtakes the first sync.
             pod.Messages.Call(messenger => messenger.Publications.TryAddPublication(Topic));
-            Cluster.Run(moment * 0.0005);
+            Cluster.Run(moment * 0.0002);
             pod.Process.DisposeNode();
             Cluster.Within(1, () => !pod.IsRunning);
         }

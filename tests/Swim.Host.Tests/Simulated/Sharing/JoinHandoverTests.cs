@@ -39,7 +39,31 @@ public sealed class JoinHandoverTests
         _cluster.Within(0.2, () => all.TrueForAll(one => one.Process.IsReady));
     }
 
-    // A sync by datagram skips items for a member that has not answered a probe yet.
+    /// <summary>A sync by datagram skips items for a member that has not answered a probe of its peer yet.</summary>
+    [Fact]
+    public void R17_7_a_sync_by_datagram_does_not_make_a_member_ready_with_a_part_of_the_values()
+    {
+        var first = _cluster.Form(4)[0];
+        Enumerable
+            .Range(0, 100)
+            .ToList()
+            .ForEach(key => first.SetState($"{key}", new byte[_cluster.Draw([1, 300, 1024])]));
+        _cluster.Run(30);
+        _cluster.Happened = () =>
+            Assert.All(
+                _cluster.Running.Where(one => one.Process.IsReady),
+                one => Assert.Equal(100, one.Member.Snapshot.StateCount)
+            );
+
+        for (var count = 0; count < 6; count++)
+        {
+            var newcomer = _cluster.Add(Defaults, first);
+            newcomer.RejectsTcp = true;
+            newcomer.Start();
+            _cluster.Within(10, () => newcomer.Process.IsReady);
+        }
+    }
+
     [Theory]
     [InlineData(1, 100)]
     [InlineData(200, 1024)]

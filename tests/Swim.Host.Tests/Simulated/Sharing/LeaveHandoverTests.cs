@@ -73,6 +73,22 @@ public sealed class LeaveHandoverTests
         );
     }
 
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R17_8_a_member_finds_its_only_successor_behind_more_silent_members_than_it_asks_first()
+    {
+        _cluster.ChecksSteps = false;
+        var all = _cluster.Form(SuccessorSearch.FirstWindow + 4);
+        var leaver = all[0];
+        var last = leaver.Member.Snapshot.Members[^1].Identity;
+        Array.ForEach(all[1..], one => one.IsUnplugged = one.Identity != last);
+        leaver.SetState("key", new byte[2000]);
+
+        Stop(leaver);
+
+        Assert.Equal(0, leaver.Logged(TestLog.DataNotHandedOver));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]

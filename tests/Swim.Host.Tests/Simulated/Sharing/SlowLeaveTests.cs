@@ -99,15 +99,16 @@ public sealed class SlowLeaveTests
     {
         _cluster.BlocksDatagrams = true;
         _cluster.Run(30);
+        _leaver.BitsPerSecond = 6e6;
         _leaver.Process.Stop(finishSeconds: 1);
-        _cluster.Run(0.9);
-        _stays.RejectsTcp = true;
-        _cluster.After(0.4, () => _stays.RejectsTcp = false);
+        _cluster.Run(0.5);
+        _cluster.After(0.5, () => _stays.RejectsTcp = true);
+        _cluster.After(0.8, () => _stays.RejectsTcp = false);
 
-        Write(count: 2, bytes: 60_000);
+        Write(count: 24, bytes: 60_000);
 
-        _cluster.Within(2, () => !_leaver.IsRunning);
-        Assert.Equal((2, 0), (Arrived, Warnings.Count));
+        _cluster.Within(6, () => !_leaver.IsRunning);
+        Assert.Equal((24, 0), (Arrived, Warnings.Count));
     }
 
     // After 20 seconds each member holds the other Down.
