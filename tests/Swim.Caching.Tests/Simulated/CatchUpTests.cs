@@ -10,14 +10,14 @@ public sealed class CatchUpTests : CacheTest
         var reader = Cluster.Add(null, old[0].Machine);
         var other = Cluster.Add(null, reader);
 
-        // The reader first meets a newcomer without a cache, so it takes itself for the only instance.
+        // The reader meets only a newcomer without a cache, so after the wait for its silent seed it takes itself for the only instance.
         Cluster.Split(reader, other);
         var cache = new VirtualCache(Cluster, reader, Options);
         Fill(cache);
         old[0].Memory.Remove(Price);
         Cluster.Run(0.1);
         other.Start();
-        Cluster.Within(2, () => cache.IsReady);
+        Cluster.Within(JoinHandover.PatiencePeriods + 2, () => cache.IsReady);
         Cluster.Network.Heal();
         Cluster.Run(8);
 
