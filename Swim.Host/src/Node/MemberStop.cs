@@ -206,7 +206,10 @@ internal sealed class MemberStop(
         var reached = WatchAsync(when);
         await reached.WaitAsync(usual).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        for (var idleWaits = 1; !reached.IsCompleted && !shutdown.IsCancellationRequested; )
+        // A loop that has not even begun a round gets no second wait.
+        var idleWaits = Handover.HasRound ? 0 : 1;
+
+        while (!reached.IsCompleted && !shutdown.IsCancellationRequested)
         {
             idleWaits = Handover.Steps == steps ? idleWaits + 1 : 0;
             steps = Handover.Steps;

@@ -26,7 +26,7 @@ internal sealed class LeaveHandover(
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(5);
 
     private Departure? _departure;
-    private HandoverRound? _round;
+    private volatile HandoverRound? _round;
 
     // When to repeat a round that has failed. It stays set during that repetition, which does not delay the end of a stop.
     private long? _retryAt;
@@ -35,7 +35,10 @@ internal sealed class LeaveHandover(
     private Action? _left;
     private Action? _done;
 
-    public override bool IsPolled => _round is not null;
+    public override bool IsPolled => HasRound;
+
+    /// <summary>Whether a round is in progress. Any thread may read it.</summary>
+    public bool HasRound => _round is not null;
 
     /// <summary>Counts the steps of its rounds, which show that the loop works. Any thread may read it.</summary>
     public int Steps => Volatile.Read(ref _steps);

@@ -63,6 +63,22 @@ public sealed class SlowLeaveTests
     }
 
     [Fact]
+    public void R17_8_a_pause_for_the_whole_time_of_a_disposal_loses_nothing()
+    {
+        _cluster.Split(_leaver);
+        Write(count: 1, bytes: 2000);
+        _leaver.Process.Leave();
+        _cluster.Run(0.7);
+
+        _leaver.Process.DisposeNode();
+        _leaver.Process.Pause(Defaults.LeaveTimeout.TotalSeconds);
+        _cluster.After(1, _cluster.Network.Heal);
+
+        _cluster.Within(6, () => !_leaver.IsRunning);
+        Assert.Equal((1, 0), (Arrived, Warnings.Count));
+    }
+
+    [Fact]
     public void R17_8_a_successor_that_is_paused_for_the_whole_stop_finds_the_newest_values_afterwards()
     {
         _stays.Process.Pause(3);

@@ -35,6 +35,11 @@ public sealed class StateSimulationTests
     [Fact, Trait("Tier", "Long")]
     public void R17_7_one_disturbance_loses_nothing() => Disturbed.Play(1, 40);
 
+    /// <summary>Eight members fetch over slow links, so the stream to the first successor carries nothing new for over ten seconds.</summary>
+    [Fact, Trait("Tier", "Slow")]
+    public void R17_8_a_stop_tries_another_successor_if_its_requests_wait_behind_a_long_queue() =>
+        Disturbed.Play(10023, 10023);
+
     [Fact, Trait("Tier", "Long")]
     public void R17_8_overlapping_faults_lose_only_what_crashed_members_had_or_the_log_names() =>
         Overlapping.Play(1, 30);
