@@ -161,7 +161,7 @@ internal sealed class PeerPaths : Feature
         {
             NoteFrame(header, connection);
         }
-        else if (IsAnswer(header.Kind) && _table.Find(header.Source) is { } path)
+        else if (ProvesDatagrams(header.Kind) && _table.Find(header.Source) is { } path)
         {
             (path.Detours, path.IsSilent) = (0, false);
             path.NextDetourAt = _member.Clock.After(_member.Options.Config.ProbeRtt);
@@ -279,6 +279,10 @@ internal sealed class PeerPaths : Feature
                 or MessageKind.SyncReply
                 or MessageKind.ItemRequest
                 or MessageKind.Items;
+
+    /// <summary>A member that has left sends no Ping, so the replies to its handover end a doubt that a congested link has raised.</summary>
+    private bool ProvesDatagrams(MessageKind kind) =>
+        IsAnswer(kind) || (kind == MessageKind.Items && _member.IsDefunct);
 
     private bool HeardDatagramShortlyBefore(long time) =>
         time - _lastDatagramAt <= SilentPeriods * _member.Options.Config.ProbePeriod.Ticks;

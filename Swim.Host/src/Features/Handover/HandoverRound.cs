@@ -129,11 +129,8 @@ internal abstract class HandoverRound
     /// <summary>A ready member is preferred, because a joining member may not have found the rest of its cluster.</summary>
     private Attempt? TryBeginTransfer()
     {
-        // A second transfer would only take half of a slow link, unless the first one waits behind a long queue.
-        if (
-            _attempts.Count == MaxAttempts
-            || (IsSuccessorAnswering && Departure.StalledFor < MaxQueueTime / 2)
-        )
+        // A second transfer would only take half of a slow link.
+        if (_attempts.Count == MaxAttempts || IsSuccessorAnswering)
         {
             return null;
         }

@@ -35,9 +35,9 @@ public sealed class StateSimulationTests
     [Fact, Trait("Tier", "Long")]
     public void R17_7_one_disturbance_loses_nothing() => Disturbed.Play(1, 40);
 
-    /// <summary>Eight members fetch over slow links, so the stream to the first successor carries nothing new for over ten seconds.</summary>
+    /// <summary>Eight members fetch over slow links, so the stream to the successor carries nothing new for over ten seconds.</summary>
     [Fact, Trait("Tier", "Slow")]
-    public void R17_8_a_stop_tries_another_successor_if_its_requests_wait_behind_a_long_queue() =>
+    public void R16_8_a_member_that_has_left_keeps_using_datagrams_on_a_congested_link() =>
         Disturbed.Play(10023, 10023);
 
     [Fact, Trait("Tier", "Long")]
