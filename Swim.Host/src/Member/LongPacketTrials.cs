@@ -215,7 +215,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
 
     private void TakeControl(Trial trial, long took)
     {
-        // The first control has opened its connection, as the long Ping had to.
+        // The first control sets the gap, because its time includes the opening of a connection, which the long Ping needs too.
         trial.Gap ??= Math.Clamp(4 * took, MinGap.Ticks, MaxGap.Ticks);
         trial.WasDelayed |= took >= trial.Gap;
         (trial.AskedAt, trial.DueAt) = (null, Now + trial.Gap.Value);

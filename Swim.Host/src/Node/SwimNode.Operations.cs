@@ -4,7 +4,8 @@ namespace Swim.Host;
 public sealed partial class SwimNode
 {
     // A member that has acted alone may fetch the state of a cluster later. A wait that has ended does not begin again for that.
-    private readonly Task _joined;
+    private readonly Task _fetched;
+    private Task? _joined;
     private volatile Task? _rejoined;
 
     /// <summary>
@@ -28,7 +29,7 @@ public sealed partial class SwimNode
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
-        Life.HasState ? Task.CompletedTask : (_rejoined ?? _joined).WaitAsync(cancellationToken);
+        Life.HasState ? Task.CompletedTask : (_rejoined ?? _fetched).WaitAsync(cancellationToken);
 
     /// <summary>
     /// Yields membership events, such as a member joining or failing. The first item has no event, and

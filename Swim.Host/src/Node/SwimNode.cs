@@ -72,8 +72,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             throw;
         }
 
-        Keys = new NodeKeys(_loop, _parts, WaitForLifeAsync(life => life.HasJoined));
-        _joined = WaitForLifeAsync(life => life.HasState);
+        Keys = new NodeKeys(_loop, _parts, WaitForJoinAsync());
+        _fetched = WaitForLifeAsync(life => life.HasState);
         RunningNodes.Add(this);
 
         // A service first adds its own pages, to which those of the extensions yield.
@@ -260,7 +260,11 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         _readers.WaitAsync(Member.Life, _loop.Post, holds);
 
     /// <summary>Waits for the join and for the tags of the others, but at the start not for the whole state.</summary>
-    internal Task WaitForTagsAsync() => _rejoined ?? WaitForLifeAsync(life => life.HasJoined);
+    internal Task WaitForTagsAsync() => _rejoined ?? WaitForJoinAsync();
+
+    /// <summary>All callers share one task, because each wait takes an entry in the loop. The constructor is the first caller.</summary>
+    private Task WaitForJoinAsync() =>
+        Life.HasJoined ? Task.CompletedTask : _joined ??= WaitForLifeAsync(life => life.HasJoined);
 
     private async Task CloseAsync(CancellationToken limit)
     {
