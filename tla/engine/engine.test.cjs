@@ -9,6 +9,7 @@ const path = require("node:path");
 const { test } = require("node:test");
 const { CannotRun } = require("./cannot-run.cjs");
 const { keptConfigurations, readModels } = require("./configurations.cjs");
+const { hostCanSend } = require("./host-packets.cjs");
 const { moduleFiles } = require("./modules.cjs");
 const { readOutput } = require("./tlc-output.cjs");
 const { globalsOf, uniqueNames } = require("./unique-names.cjs");
@@ -139,4 +140,18 @@ test("each module that can be explored completely has a configuration, and what 
     assert.ok(fs.existsSync(files.get(module).replace(/tla$/, "cfg")), `${module} has no configuration`);
     requireBeside(module);
   }
+});
+
+test("a host sends a Ping or an Announce without a step only if it has nothing but its own record", () => {
+  const state = { id: ["a", 1], inc: 2, left: false };
+  const own = ["a", 1, 2, "alive", null];
+  const ping = { k: "ping", n: 0, src: ["a", 1], si: 2, dst: ["b", 1], ups: [own] };
+  const leave = { ...ping, k: "announce", ups: [["a", 1, 65_535, "down", null]] };
+  assert.ok(hostCanSend(state, ping));
+  assert.ok(hostCanSend(state, { ...ping, k: "announce" }));
+  assert.ok(hostCanSend({ ...state, left: true }, leave));
+  assert.ok(!hostCanSend(state, leave));
+  assert.ok(!hostCanSend(state, { ...ping, n: 77 }));
+  assert.ok(!hostCanSend(state, { ...ping, ups: [own, ["c", 1, 0, "alive", null]] }));
+  assert.ok(!hostCanSend({ ...state, inc: 1 }, ping));
 });

@@ -3,6 +3,7 @@
 
 "use strict";
 
+const { hostCanSend } = require("./host-packets.cjs");
 const { Refused, checkLine, isOfDefaults, packetKey, MAX_INCARNATION } = require("./trace-lines.cjs");
 
 /// The addresses and generations that occur anywhere, and what they are called in the model.
@@ -159,14 +160,12 @@ class Writer {
     return this.packets.get(key);
   }
 
-  /// R17.8: the host of a member that has left tells its seeds by an Announce with only that leave. No step of the core
-  /// sends that packet, so it counts as sent by the leave. Call this when all lines have been written.
-  noteLeave(id, n, k) {
-    const isLeaver = ([address, generation]) => address === id[0] && generation === id[1];
-    const isLeave = (record) => isLeaver(record) && record[3] === "down";
+  /// A packet of a host counts as sent by the first line after which that host can send it. Call this when all lines
+  /// have been written.
+  noteHostPackets(lines, n) {
     for (const { packet, sent } of this.packets.values()) {
-      const hasOnlyLeave = packet.ups.length === 1 && isLeave(packet.ups[0]);
-      if (packet.k === "announce" && isLeaver(packet.src) && hasOnlyLeave) sent.push([n, k]);
+      const first = lines.findIndex(({ value }) => hostCanSend(value.after, packet));
+      if (first >= 0) sent.push([n, first + 1]);
     }
   }
 
@@ -286,11 +285,7 @@ function traceData(files, engine) {
   const linesOf = names.addresses.map((address) => members.get(address) ?? []);
   const nodes = linesOf.map((_, index) => index + 1);
   const texts = linesOf.map((lines, index) => lines.map(({ value }, k) => writer.line(value, index + 1, k + 1)));
-  for (const [index, lines] of linesOf.entries()) {
-    for (const [k, { value }] of lines.entries()) {
-      if (value.op === "Leave") writer.noteLeave(value.after.id, index + 1, k + 1);
-    }
-  }
+  linesOf.forEach((lines, index) => writer.noteHostPackets(lines, index + 1));
   const packets = [...writer.packets.values()].map((each) => writer.packetText(each));
   const data = {
     Lines: `<<${texts.map((lines) => `<<${lines.join(",\n")}>>`).join(",\n")}>>`,

@@ -1,0 +1,33 @@
+// The packets that a host sends without a step of the core, so that no line of a trace has them among its output.
+
+"use strict";
+
+// The Pings of a host have the numbers 0 and 1, and those of probes are random.
+const MAX_HOST_PING = 1;
+
+const isSame = ([address, generation], other) => address === other[0] && generation === other[1];
+
+/// Whether all records of a packet say what its sender says of itself in this state.
+function hasOnlyOwnRecord({ ups }, { id, inc, left }) {
+  const isOwn = ([, , incarnation, status]) => (left ? status === "down" : status === "alive" && incarnation === inc);
+  return ups.length > 0 && ups.every((record) => isSame(record, id) && isOwn(record));
+}
+
+/// Whether the host of a member in this state can send the packet.
+function hostCanSend(state, packet) {
+  if (!isSame(packet.src, state.id) || packet.si !== state.inc) return false;
+  switch (packet.k) {
+    case "announce": // It greets a newcomer, checks a closed port (R16.10), or tells a seed of its leave (R17.8).
+      return hasOnlyOwnRecord(packet, state);
+    case "ping": // It tries one path to a member (R16.8, R16.11).
+      return packet.n <= MAX_HOST_PING && hasOnlyOwnRecord(packet, state);
+    case "syncreply": // It asks for the places that a sync by datagram has skipped (R17.7).
+      return packet.ups.length === 0;
+    case "turnundead": // After its leave, it tells a member that it holds it Down (R17.9).
+      return state.left && packet.ups.length === 1 && isSame(packet.ups[0], packet.dst);
+    default:
+      return false;
+  }
+}
+
+module.exports = { hostCanSend };
