@@ -5,22 +5,50 @@ namespace Swim.Host;
 /// <summary>
 /// Gives items to any number of readers, each at its own pace. One that falls behind by more than the capacity loses the oldest, and
 /// learns how many; the writer never waits for it.
+/// <para>
+/// The writer is the member's loop, and an application may have a reader for each of its clients. So readers are filed under their key
+/// or prefix, and the cost of an item does not depend on the readers of other keys.
+/// </para>
 /// </summary>
 /// <param name="capacity">How many items wait for one reader.</param>
 /// <param name="fellBehind">Called when a reader that had missed nothing loses an item.</param>
 internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
 {
     private readonly Lock _lock = new();
-    private readonly List<Reader> _readers = [];
+    private readonly Dictionary<string, LinkedList<Reader>> _byKey = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, LinkedList<Reader>> _byPrefix = new(StringComparer.Ordinal);
     private bool _isComplete;
 
-    public void Publish(T item)
+    private IEnumerable<LinkedList<Reader>> All => _byKey.Values.Concat(_byPrefix.Values);
+
+    /// <summary>Gives an item to the readers of its key, and to those of each prefix of that key.</summary>
+    public void Publish(string key, T item)
     {
         using var scope = _lock.EnterScope();
 
-        foreach (var reader in _readers)
+        if (_byKey.TryGetValue(key, out var readers))
         {
-            Pool.Guard(static offer => offer.reader.Offer(offer.item), (reader, item));
+            Offer(readers, item);
+        }
+
+        var byPrefix = _byPrefix.GetAlternateLookup<ReadOnlySpan<char>>();
+
+        for (var length = 0; length <= key.Length; length++)
+        {
+            if (byPrefix.TryGetValue(key.AsSpan(0, length), out readers))
+            {
+                Offer(readers, item);
+            }
+        }
+    }
+
+    public void PublishToAll(T item)
+    {
+        using var scope = _lock.EnterScope();
+
+        foreach (var readers in All)
+        {
+            Offer(readers, item);
         }
     }
 
@@ -29,14 +57,15 @@ internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
     {
         using var scope = _lock.EnterScope();
         _isComplete = true;
-        _readers.ToList().ForEach(reader => reader.Dispose());
+        All.SelectMany(readers => readers).ToList().ForEach(reader => reader.Dispose());
     }
 
-    public Reader Add(Func<T, bool> wants)
+    /// <summary>Adds a reader of one key, or of all keys that begin with a prefix.</summary>
+    /// <param name="lost">Gets each item that the reader loses or skips, while the writer waits.</param>
+    public Reader Add(string text, bool isPrefix, Action<T>? lost = null)
     {
         using var scope = _lock.EnterScope();
-        var reader = new Reader(this, capacity, wants, fellBehind);
-        _readers.Add(reader);
+        var reader = new Reader(_lock, isPrefix ? _byPrefix : _byKey, text, capacity, fellBehind, lost);
 
         if (_isComplete)
         {
@@ -46,44 +75,82 @@ internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
         return reader;
     }
 
+    private static void Offer(LinkedList<Reader> readers, T item)
+    {
+        foreach (var reader in readers)
+        {
+            Pool.Guard(static offer => offer.reader.Offer(offer.item), (reader, item));
+        }
+    }
+
     internal sealed class Reader : IDisposable
     {
-        private readonly Feed<T> _feed;
-        private readonly Func<T, bool> _wants;
+        private readonly Lock _lock;
+        private readonly Dictionary<string, LinkedList<Reader>> _index;
+        private readonly string _text;
+        private readonly LinkedListNode<Reader> _place;
+        private readonly Action<T>? _lost;
         private readonly Channel<T> _queue;
         private int _missed;
 
-        public Reader(Feed<T> feed, int capacity, Func<T, bool> wants, Action? fellBehind)
+        /// <summary>Files the reader in the index. The caller holds the lock.</summary>
+        public Reader(
+            Lock feedLock,
+            Dictionary<string, LinkedList<Reader>> index,
+            string text,
+            int capacity,
+            Action? fellBehind,
+            Action<T>? lost
+        )
         {
             var options = new BoundedChannelOptions(capacity)
             {
                 FullMode = BoundedChannelFullMode.DropOldest,
             };
-            _queue = Channel.CreateBounded<T>(options, _ => (_missed++ == 0 ? fellBehind : null)?.Invoke());
-            (_feed, _wants) = (feed, wants);
+            _queue = Channel.CreateBounded<T>(
+                options,
+                dropped =>
+                {
+                    (_missed++ == 0 ? fellBehind : null)?.Invoke();
+                    lost?.Invoke(dropped);
+                }
+            );
+            (_lock, _index, _text, _lost) = (feedLock, index, text, lost);
+            _place = (index[text] = index.GetValueOrDefault(text) ?? []).AddLast(this);
         }
 
-        public bool Offer(T item) => _wants(item) && _queue.Writer.TryWrite(item);
+        public void Offer(T item) => _queue.Writer.TryWrite(item);
 
         /// <summary>False at the end.</summary>
         public ValueTask<bool> WaitAsync(CancellationToken stop) => _queue.Reader.WaitToReadAsync(stop);
 
         /// <summary>Takes the next item, if there is one, with the number of those that were lost before it.</summary>
+        /// <param name="skipsAllAfterLoss">Whether a loss empties the queue, so that no item is taken.</param>
         public (T Item, int Missed) Take(bool skipsAllAfterLoss)
         {
-            using var scope = _feed._lock.EnterScope();
+            using var scope = _lock.EnterScope();
             (var missed, _missed) = (_missed, 0);
+
+            while (skipsAllAfterLoss && missed > 0 && _queue.Reader.TryRead(out var skipped))
+            {
+                _lost?.Invoke(skipped);
+            }
+
             _queue.Reader.TryRead(out var item);
-
-            while (skipsAllAfterLoss && missed > 0 && _queue.Reader.TryRead(out _)) { }
-
             return (item!, missed);
         }
 
         public void Dispose()
         {
-            using var scope = _feed._lock.EnterScope();
-            _feed._readers.Remove(this);
+            using var scope = _lock.EnterScope();
+            var readers = _place.List;
+            readers?.Remove(_place);
+
+            if (readers?.Count == 0)
+            {
+                _index.Remove(_text);
+            }
+
             _queue.Writer.TryComplete();
         }
     }

@@ -10,7 +10,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     private readonly TaskCompletionSource _active = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Each state that is new here, including removals.</summary>
+    /// <summary>Each state of the application that is new here, including removals.</summary>
     public Feed<SharedItem<NodeIdentity>> States { get; } = new(StateWatch.Capacity);
 
     /// <summary>Ends when an active member is known for the first time (R4.2).</summary>
@@ -32,7 +32,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        _watched.Publish(new WatchedEvent(occurred, snapshot));
+        _watched.PublishToAll(new WatchedEvent(occurred, snapshot));
 
         if (occurred.Kind == SwimEventKind.Active)
         {
@@ -42,13 +42,23 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
 
     public override void Delivered(SharedItem<NodeIdentity> item)
     {
-        if (item.Kind == SharedItemKind.State)
+        if (item.Kind == SharedItemKind.State && !StateWatch.IsReserved(item.Key))
         {
-            States.Publish(item);
+            States.Publish(item.Key, item);
         }
     }
 
-    public void Publish(ClusterEvent published) => _published.Publish(published);
+    public void Publish(ClusterEvent published)
+    {
+        if (published.IsGap)
+        {
+            _published.PublishToAll(published);
+        }
+        else
+        {
+            _published.Publish(published.Name, published);
+        }
+    }
 
     /// <summary>Ends all sequences, and fails the wait for the first active member. Any thread may call it.</summary>
     public void End(Exception reason)
@@ -70,7 +80,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
     )
     {
         cancellationToken.ThrowIfCancellationRequested();
-        using var reader = _watched.Add(_ => true);
+        using var reader = _watched.Add("", isPrefix: true);
         yield return new WatchedEvent(null, instance.Snapshot);
 
         while (await reader.WaitAsync(cancellationToken).ConfigureAwait(false))
@@ -85,7 +95,7 @@ internal sealed class NodeReaders(int capacity, NodeTelemetry telemetry) : Featu
         string? name,
         bool withGaps,
         CancellationToken stop
-    ) => ReadAsync(_published.Add(next => name is null || name == next.Name || next.IsGap), withGaps, stop);
+    ) => ReadAsync(_published.Add(name ?? "", isPrefix: name is null), withGaps, stop);
 
     private static async IAsyncEnumerable<ClusterEvent> ReadAsync(
         Feed<ClusterEvent>.Reader subscribed,

@@ -11,11 +11,22 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     /// <summary>So many changes wait for one reader.</summary>
     public const int Capacity = 32;
 
+    /// <summary>A reader that has lost changes of more keys searches the whole state, so that a stalled reader takes bounded memory.</summary>
+    public const int MaxLostKeys = 1024;
+
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
 
     private readonly Dictionary<string, (ulong Version, ulong Writer)> _reported = new(
         StringComparer.Ordinal
     );
+
+    private readonly Lock _lostLock = new();
+
+    // The keys whose changes were lost since the last comparison; null if any key may differ.
+    private HashSet<string>? _lost;
+
+    public static bool IsReserved(string key) =>
+        key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal);
 
     /// <summary>Checks the key or the prefix, and returns what makes a watch for each enumeration.</summary>
     public static Func<StateWatch> Of(ISwimCluster cluster, string text, bool isPrefix)
@@ -36,20 +47,27 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     )
     {
         var watch = create();
-        using var reader = changes.Add(state => watch.Covers(state.Key));
+        using var reader = watch.Subscribe(changes);
         SharedData<NodeIdentity>? compared = null;
         SharedItem<NodeIdentity>? next = null;
 
         while (true)
         {
-            IEnumerable<SwimSharedValue> news = [];
+            IEnumerable<SwimSharedValue> news;
 
             if (next is null)
             {
+                // The keys are taken first, so that the snapshot has their changes.
+                var lost = watch.TakeLostKeys();
                 compared = watch.Data;
-                news = watch.Compare(compared);
+                news = watch.Compare(compared, lost);
             }
-            else if (compared?.Lacks(next) != false)
+            else if (compared?.Lacks(next) == false)
+            {
+                // The snapshot was ahead of the queue, and the comparison may not have included this key.
+                news = watch.Report(next.Key, compared.Find(next));
+            }
+            else
             {
                 // Changes come in order, so no later one can be older than the comparison.
                 compared = null;
@@ -83,7 +101,7 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
 
         do
         {
-            foreach (var value in watch.Compare(watch.Data))
+            foreach (var value in watch.Compare(watch.Data, lost: null))
             {
                 yield return value;
             }
@@ -92,25 +110,40 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
 
     private SharedData<NodeIdentity> Data => readSnapshot().Data;
 
-    private bool Covers(string key) =>
-        isPrefix
-            ? key.StartsWith(text, StringComparison.Ordinal)
-                && !key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
-            : key == text;
+    private Feed<SharedItem<NodeIdentity>>.Reader Subscribe(Feed<SharedItem<NodeIdentity>> changes) =>
+        changes.Add(text, isPrefix, NoteLost);
 
-    private IEnumerable<SwimSharedValue> Compare(SharedData<NodeIdentity> data)
+    private void NoteLost(SharedItem<NodeIdentity> state)
     {
-        var present = isPrefix
-            ? data
-                .Items.Where(item => item.Kind == SharedItemKind.State)
-                .Select(state => state.Key)
-                .Where(Covers)
-            : [text];
-        var keys = present.Union(_reported.Keys).Order(StringComparer.Ordinal).ToList();
+        using var scope = _lostLock.EnterScope();
+        _lost?.Add(state.Key);
+        _lost = _lost?.Count > MaxLostKeys ? null : _lost;
+    }
+
+    private HashSet<string>? TakeLostKeys()
+    {
+        using var scope = _lostLock.EnterScope();
+        (var lost, _lost) = (_lost, new(StringComparer.Ordinal));
+        return lost;
+    }
+
+    /// <param name="lost">The only keys that may differ; null if any may.</param>
+    private IEnumerable<SwimSharedValue> Compare(SharedData<NodeIdentity> data, IEnumerable<string>? lost)
+    {
+        // The state forgets a removal after a while, so a reported key may be missing there.
+        var keys = (lost ?? KeysIn(data).Union(_reported.Keys)).Order(StringComparer.Ordinal).ToList();
         return keys.SelectMany(key =>
             Report(key, data.Find(new(SharedItemKind.State, key, default, 0, 0, default)))
         );
     }
+
+    private IEnumerable<string> KeysIn(SharedData<NodeIdentity> data) =>
+        isPrefix
+            ? data
+                .Items.Where(item => item.Kind == SharedItemKind.State)
+                .Select(state => state.Key)
+                .Where(key => key.StartsWith(text, StringComparison.Ordinal) && !IsReserved(key))
+            : [text];
 
     /// <summary>Returns nothing if the reader knows this already. The stages of a lifetime change the owner of a value, but not its generation.</summary>
     private SwimSharedValue[] Report(string key, SharedItem<NodeIdentity>? state)

@@ -137,6 +137,21 @@ public sealed class EventFeedTests
         Assert.Equal(expected, string.Join(", ", read));
     }
 
+    [Theory]
+    [InlineData(null, "price prices other")]
+    [InlineData("price", "price")]
+    public async Task A_subscriber_gets_the_events_of_exactly_its_name_or_else_all(
+        string? name,
+        string expected
+    )
+    {
+        var events = _feed.SubscribeAsync(name, withGaps: false, Deadline.Token);
+        Array.ForEach(["price", "prices", "other"], one => _feed.Publish(new(one, default, default, 0)));
+        _feed.End(new ObjectDisposedException(null));
+        var read = await events.Select(next => next.Name).ToListAsync(Deadline.Token);
+        Assert.Equal(expected, string.Join(' ', read));
+    }
+
     private void Publish(WatchedEvent next) => _feed.Occurred(next.Event!.Value, next.Snapshot);
 
     private IAsyncEnumerator<WatchedEvent> Read() => _feed.WatchAsync(_instance, Deadline.Token).Read();

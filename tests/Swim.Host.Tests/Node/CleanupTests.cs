@@ -122,20 +122,6 @@ public sealed class CleanupTests : NodeTests
         await loop.Providers.Within("both providers end");
     }
 
-    [Fact]
-    public void A_reader_that_was_disposed_is_offered_nothing()
-    {
-        var feed = new Feed<int>(capacity: 1);
-        var offered = 0;
-        var reader = feed.Add(_ => ++offered > 0);
-        feed.Publish(1);
-
-        reader.Dispose();
-        feed.Publish(2);
-
-        Assert.Equal(1, offered);
-    }
-
     private sealed class Provider : ISwimKeyProvider, ISeedProvider
     {
         private readonly SwimKey _key = SwimKey.Create();

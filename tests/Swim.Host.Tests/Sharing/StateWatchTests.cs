@@ -59,6 +59,66 @@ public sealed class StateWatchTests : NodeTests
         Assert.Equal("last=1", await ReadAsync(reader));
     }
 
+    /// <summary>The feed does not tell of the key "early" at first, so only a search of the state would find that key.</summary>
+    [Fact]
+    public async Task A_reader_that_falls_behind_looks_only_at_the_keys_whose_changes_it_has_lost()
+    {
+        var node = Cluster.Start();
+        var changes = new Feed<SharedItem<NodeIdentity>>(capacity: 2);
+        await SetAsync(node, "first=0");
+        await using var reader = Watch(changes, () => node.Snapshot);
+        await ReadAsync(reader);
+
+        await SetAsync(node, "x=1", "y=1", "z=1", "early=1");
+        var early = StateOf(node, "early");
+        await SetAsync(node, "early=2");
+        Array.ForEach(["x", "y", "z"], key => changes.Publish(key, StateOf(node, key)));
+        Assert.Equal("x=1 y=1 z=1", await ReadAsync(reader, 3));
+
+        changes.Publish("early", early);
+        changes.Publish("early", StateOf(node, "early"));
+        changes.Complete();
+        Assert.Equal("early=2", await ReadAsync(reader, 2));
+    }
+
+    /// <summary>The state of another node stands for one that has forgotten the removal of a key.</summary>
+    [Fact]
+    public async Task A_reader_that_is_far_behind_learns_that_a_key_is_gone_although_the_state_has_forgotten_it()
+    {
+        var node = Cluster.Start();
+        var changes = new Feed<SharedItem<NodeIdentity>>(capacity: 2);
+        await SetAsync(node, "forgotten=1");
+        await using var reader = Watch(changes, () => node.Snapshot);
+        Assert.Equal("forgotten=1", await ReadAsync(reader));
+
+        node = Cluster.Start();
+        await SetAsync(node, "new=1");
+
+        foreach (var key in Enumerable.Range(0, StateWatch.MaxLostKeys + 1).Select(count => $"{count}"))
+        {
+            changes.Publish(key, new(SharedItemKind.State, key, default, 1, 0, default));
+        }
+
+        changes.Complete();
+        Assert.Equal("forgotten=gone new=1", await ReadAsync(reader, 3));
+    }
+
+    [Fact]
+    public async Task A_reader_of_all_keys_gets_no_reserved_key()
+    {
+        var node = Cluster.Start();
+        await node.GetContext().SetStateAsync("swim:before", new byte[1]).Within("the write ends");
+        await SetAsync(node, "tail=1");
+        await using var reader = node.WatchSharedPrefixAsync("", Deadline.Token)
+            .GetAsyncEnumerator(Deadline.Token);
+        Assert.Equal("tail=1", await ReadAsync(reader));
+
+        await node.GetContext().SetStateAsync("swim:after", new byte[1]).Within("the write ends");
+        await SetAsync(node, "tail=2");
+
+        Assert.Equal("tail=2", await ReadAsync(reader));
+    }
+
     [Fact]
     public async Task An_own_implementation_of_a_cluster_is_watched_through_its_snapshots()
     {
@@ -85,6 +145,17 @@ public sealed class StateWatchTests : NodeTests
             () => node.WatchSharedPrefixAsync("swim:", Deadline.Token)
         );
     }
+
+    private static IAsyncEnumerator<SwimSharedValue> Watch(
+        Feed<SharedItem<NodeIdentity>> changes,
+        Func<SwimSnapshot<NodeIdentity>> readSnapshot
+    ) =>
+        StateWatch
+            .ReadAsync(() => new StateWatch("", isPrefix: true, readSnapshot), changes, Deadline.Token)
+            .GetAsyncEnumerator(Deadline.Token);
+
+    private static SharedItem<NodeIdentity> StateOf(SwimNode node, string key) =>
+        node.Snapshot.States.Single(state => state.Key == key);
 
     private static async Task SetAsync(ISwimCluster cluster, params string[] assignments)
     {
