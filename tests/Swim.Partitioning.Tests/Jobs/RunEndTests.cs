@@ -84,6 +84,25 @@ public sealed class RunEndTests
         Assert.Equal(isRun, ClusterJob.LastRunOf(node, "report") is not null);
     }
 
+    [Theory]
+    [InlineData("paused", 2)]
+    [InlineData("ran 2026-01-01T00:00:00Z", 2)]
+    [InlineData("ran 2026-01-03T00:00:00Z", 3)]
+    public async Task The_last_run_is_the_later_one_of_the_plain_key_and_the_reserved_key(
+        string plain,
+        int day
+    )
+    {
+        await using var node = TestService.StartNode();
+
+        await node.SetStateAsync(RunMark.KeyOf("report"), plain, Deadline.Token);
+        await node.GetContext()
+            .SetStateAsync(RunMark.ReservedKeyOf("report"), "ran 2026-01-02T00:00:00Z"u8.ToArray())
+            .Within("the write ends");
+
+        Assert.Equal(day, ClusterJob.LastRunOf(node, "report")?.Day);
+    }
+
     [Fact]
     public void A_job_does_not_see_later_changes_of_its_options()
     {

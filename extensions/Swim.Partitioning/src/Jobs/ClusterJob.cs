@@ -61,10 +61,14 @@ public static class ClusterJob
     /// </summary>
     /// <param name="cluster">The local member.</param>
     /// <param name="name">The <see cref="ClusterJobOptions.Name"/> of the job.</param>
-    public static DateTimeOffset? LastRunOf(ISwimCluster cluster, string name) =>
-        RunMark.Parse(cluster.GetStateText(RunMark.KeyOf(KeyNameOf(cluster, name)))) is { HasRun: true } mark
-            ? mark.Time
-            : null;
+    public static DateTimeOffset? LastRunOf(ISwimCluster cluster, string name)
+    {
+        var keyName = KeyNameOf(cluster, name);
+        string[] keys = [RunMark.KeyOf(keyName), RunMark.ReservedKeyOf(keyName)];
+        return keys.Select(key => RunMark.Parse(cluster.GetStateText(key)))
+            .Where(mark => mark is { HasRun: true })
+            .Max(mark => mark?.Time);
+    }
 
     /// <summary>
     /// Returns the last ten runs of a job, on any member, oldest first. A run appears on all members within a

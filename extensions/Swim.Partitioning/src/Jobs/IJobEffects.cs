@@ -28,11 +28,11 @@ internal interface IJobEffects
     /// <summary>That reason no longer holds.</summary>
     void EndWait(string reason);
 
-    /// <summary>Tells all members of a run, of this member or of another.</summary>
+    /// <summary>Tells all members of a run, of this member or of another. It replaces no value of the application.</summary>
     void Share(string key, RunMark mark, bool isOwn);
 
-    /// <summary>Sets the state of the job's history, or replaces that history.</summary>
-    void Publish(string key, byte[] state);
+    /// <summary>Sets a key, unless it has a value that must not be replaced. A run may have set the key since this step has looked at it.</summary>
+    void Publish(string key, byte[] state, Func<ReadOnlyMemory<byte>, bool> mayReplace);
 
     /// <summary>Keeps a run for the next process.</summary>
     void Save(RunMark mark, ScheduleMark? schedule);

@@ -22,7 +22,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private JobMetrics? _metrics;
     private bool _hasMember;
     private string? _obstacle;
-    private RunMark? _sharing;
+    private (string Key, RunMark Mark)? _sharing;
     private AwakeTime _eventAt;
     private int _writes;
     private bool _hasWarnedOfSeeds;
@@ -205,15 +205,15 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     void IJobEffects.Share(string key, RunMark mark, bool isOwn)
     {
         // The mark of a file must not replace a later one that has not arrived yet.
-        if (mark != _sharing && (isOwn || View is { Phase: MemberPhase.Joined, AwaitsSync: false }))
+        if ((key, mark) != _sharing && (isOwn || View is { Phase: MemberPhase.Joined, AwaitsSync: false }))
         {
-            _sharing = mark;
-            TrackWrite(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{mark}")), Shared);
+            _sharing = (key, mark);
+            TrackWrite(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{mark}"), RunMark.IsMark), Shared);
         }
 
         void Shared(Exception? failure)
         {
-            _sharing = _sharing == mark ? null : _sharing;
+            _sharing = _sharing == (key, mark) ? null : _sharing;
 
             if (failure is not null && isOwn)
             {
@@ -222,12 +222,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         }
     }
 
-    // A run may have set the key since this step has looked at it.
-    void IJobEffects.Publish(string key, byte[] state) =>
-        TrackWrite(
-            Member.SetStateAsync(key, state, present => JobState.Read(present.Span) is not null),
-            null
-        );
+    void IJobEffects.Publish(string key, byte[] state, Func<ReadOnlyMemory<byte>, bool> mayReplace) =>
+        TrackWrite(Member.SetStateAsync(key, state, mayReplace), null);
 
     void IJobEffects.Save(RunMark mark, ScheduleMark? schedule) => _saver.Save(mark, schedule);
 

@@ -178,7 +178,6 @@ public sealed class JobTests
     [Theory]
     [InlineData("ran 1999-01-01T00:00:00Z")]
     [InlineData("since 2026-01-01T00:01:30Z")]
-    [InlineData("junk")]
     public void A_member_says_the_last_run_again_when_less_takes_its_place(string state)
     {
         var all = Scheduled(2);

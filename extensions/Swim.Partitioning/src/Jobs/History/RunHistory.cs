@@ -35,6 +35,8 @@ internal sealed record JobState(ScheduleMark? Schedule, JobRunRecord[] Runs)
             ? bytes
             : default;
 
+    public static bool IsState(ReadOnlyMemory<byte> bytes) => Read(bytes.Span) is not null;
+
     /// <summary>Returns null for a state that is missing or unreadable.</summary>
     public static JobState? Read(ReadOnlySpan<byte> bytes) =>
         LeaseJson.Read(bytes, JobJson.Default.JobState) is { } state && !state.Runs.Contains(null)
@@ -50,15 +52,11 @@ internal sealed class RunHistory(IJobEffects effects)
     // The state reaches all members of the cluster, so a job that runs every second does not write it for each run.
     private static readonly TimeSpan WritePause = TimeSpan.FromSeconds(2);
 
+    private readonly YieldingKey _key = new(JobState.IsState, maxRestorations: int.MaxValue, effects);
     private ReadOnlyMemory<byte> _seen;
     private List<JobRunRecord> _runs = [];
     private TimeSpan _writeAt;
     private bool _hasNews;
-
-    // What the plain key held in the last step, and whether that was a value of the application.
-    private ReadOnlyMemory<byte> _plain;
-    private bool _isPlainForeign;
-    private bool _usesReservedKey;
 
     /// <summary>The schedule in the state, or the one that this member has set.</summary>
     public ScheduleMark? Schedule { get; private set; }
@@ -68,7 +66,7 @@ internal sealed class RunHistory(IJobEffects effects)
 
     public void Read(SwimSnapshot<NodeIdentity> snapshot, string keyName)
     {
-        YieldToApplication(snapshot, keyName);
+        _key.Read(snapshot, JobState.KeyOf(keyName), JobState.ReservedKeyOf(keyName));
         var bytes = JobState.BytesIn(snapshot, keyName);
 
         if (bytes.Span.SequenceEqual(_seen.Span))
@@ -107,38 +105,13 @@ internal sealed class RunHistory(IJobEffects effects)
             _writeAt = elapsed + WritePause;
             var state = new JobState(Schedule, [.. _runs]);
             effects.Publish(
-                _usesReservedKey ? JobState.ReservedKeyOf(keyName) : JobState.KeyOf(keyName),
-                JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState)
+                _key.HasMoved ? JobState.ReservedKeyOf(keyName) : JobState.KeyOf(keyName),
+                JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState),
+                JobState.IsState
             );
         }
 
         return _hasNews ? _writeAt - elapsed : null;
-    }
-
-    /// <summary>
-    /// The plain key is in the application's space, and stays in use only because released members read it. A value of the application
-    /// moves the history to a reserved key. If a member that did not know of the value yet has overwritten it, it is written again.
-    /// </summary>
-    private void YieldToApplication(SwimSnapshot<NodeIdentity> snapshot, string keyName)
-    {
-        var exists = snapshot.TryGetState(JobState.KeyOf(keyName), out var plain);
-        _usesReservedKey |= snapshot.TryGetState(JobState.ReservedKeyOf(keyName), out _);
-
-        if (plain.Span.SequenceEqual(_plain.Span))
-        {
-            return;
-        }
-
-        var isHistory = JobState.Read(plain.Span) is not null;
-
-        if (isHistory && _isPlainForeign)
-        {
-            effects.Publish(JobState.KeyOf(keyName), _plain.ToArray());
-        }
-
-        _plain = plain;
-        _isPlainForeign = exists && !isHistory;
-        _usesReservedKey |= _isPlainForeign;
     }
 
     private void Merge(JobRunRecord[] runs)

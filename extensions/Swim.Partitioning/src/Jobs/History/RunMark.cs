@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace Swim.Partitioning;
 
@@ -9,6 +10,14 @@ internal sealed record RunMark(DateTimeOffset Time, bool HasRun)
 {
     /// <summary>The key of the state that has the mark of a job.</summary>
     public static string KeyOf(string job) => $"job/{job}";
+
+    /// <summary>The key that takes the place of <see cref="KeyOf"/> once the application has used that for a value of its own.</summary>
+    public static string ReservedKeyOf(string job) =>
+        $"{SharedItem.ReservedPrefix}job/{JobIdentity.HashOf(job)}";
+
+    public static bool IsMark(ReadOnlyMemory<byte> state) => Read(state) is not null;
+
+    public static RunMark? Read(ReadOnlyMemory<byte> state) => Parse(Encoding.UTF8.GetString(state.Span));
 
     public static RunMark? Parse(string? text) =>
         text?.Trim().Split(' ') is [("ran" or "since") and var word, var time]

@@ -1,4 +1,3 @@
-using System.Text;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Partitioning;
@@ -29,9 +28,9 @@ internal sealed class ScheduledRuns(
     private static readonly TimeSpan UsualJoinTime = TimeSpan.FromSeconds(30);
 
     private readonly SteadyTime _time = new(MaxSkew);
+    private readonly SharedMark _shared = new(effects);
     private RunMark? _known;
     private RunMark? _reported;
-    private RunMark? _shared;
 
     // The run of this member that ended since the last step.
     private RunMark? _ended;
@@ -40,7 +39,6 @@ internal sealed class ScheduledRuns(
     private DateTimeOffset _retryAt;
     private DateTimeOffset? _skippedUntil;
     private DateTimeOffset? _skippedByHolder;
-    private string _keyName = "";
 
     /// <summary>The last run that is known to have succeeded.</summary>
     public RunMark? Known => _ended ?? _known;
@@ -56,9 +54,7 @@ internal sealed class ScheduledRuns(
     public void Remember(JobView view, string keyName, string? reported)
     {
         _time.Advance(view.Now, view.Elapsed);
-        view.Snapshot.TryGetState(RunMark.KeyOf(keyName), out var state);
-        _keyName = keyName;
-        _shared = RunMark.Parse(Encoding.UTF8.GetString(state.Span));
+        _shared.Read(view, keyName);
         _startedAt ??= _time.Now;
         FollowHolder(RunMark.Parse(reported));
         Merge(_ended, _time.Now);
@@ -211,7 +207,8 @@ internal sealed class ScheduledRuns(
     /// <summary>Brings the cluster and the file up to the latest mark that either has, or this one.</summary>
     private void Merge(RunMark? own, DateTimeOffset now)
     {
-        _known = new[] { _shared, _known, _reported, saved, own }
+        var shared = _shared.Current;
+        _known = new[] { shared, _shared.Other, _known, _reported, saved, own }
             .Where(mark => mark is not null && IsPlausible(mark.Time, now))
             .MaxBy(mark => (mark!.HasRun, mark.Time));
 
@@ -224,16 +221,19 @@ internal sealed class ScheduledRuns(
 
         // One that the lease has just brought is shared by its own member.
         var isOnItsWay =
-            _known == _reported && now - _known.Time < UsualSkew && !(_shared?.Time > _known.Time);
+            _known == _reported
+            && now - _known.Time < UsualSkew
+            && !(shared?.Time > _known.Time)
+            && !_shared.IsMoving;
 
         // A mark that is too far ahead is replaced by a run only: it may be our clock that is wrong.
         if (
-            _known != _shared
+            _known != shared
             && (own is not null || !isOnItsWay)
-            && (own is not null || _shared is not { HasRun: true } || _known.Time > _shared.Time)
+            && (own is not null || shared is not { HasRun: true } || _known.Time > shared.Time)
         )
         {
-            effects.Share(RunMark.KeyOf(_keyName), _known, isOwn: own is not null);
+            effects.Share(_shared.Key, _known, isOwn: own is not null);
         }
     }
 
