@@ -88,6 +88,33 @@ public sealed class WitnessLeaseTests : LeasedCluster
         Assert.Equal([all[1 - restarted]], Job.Holders);
     }
 
+    /// <summary>The new processes have no marks, and the last has never run beside one that the waiting voter knows.</summary>
+    [Fact]
+    public void R24_3_A_voter_waits_although_the_lease_has_passed_twice_behind_a_partition()
+    {
+        var all = Form(2);
+        var holder = all[0];
+        Cluster.Split(all[1]);
+        Cluster.Run(30);
+
+        for (var deployment = 0; deployment < 2; deployment++)
+        {
+            var added = Cluster.Add(null, holder);
+            added.Job = Job;
+            _database.WithoutMarks.Add(added);
+            added.Start();
+            Cluster.Run(10);
+            holder.Process.Stop();
+            Cluster.Run(20);
+            holder = added;
+        }
+
+        Cluster.Run(300);
+
+        Assert.Equal([holder], Job.Holders);
+        JobHistory.CheckStrictly(Job.History);
+    }
+
     [Fact]
     public void R24_3_A_voter_waits_although_the_other_side_has_shrunk_and_the_witness_fails_briefly()
     {
