@@ -44,8 +44,13 @@ Kept(store, values) ==
 (* Sharing.accept                                                          *)
 Requested(store, notices) == {notice \in notices : Lacks(store, notice)}
 
-(* R17.6: the value of a write.  Sharing.share *)
+(* R17.6: the version that a write must exceed.  The Lamport clock is the  *)
+(* highest version of any key, so it would give the error of one clock to  *)
+(* all keys.                                                               *)
+KnownVersion(store, key) == IF On("perKey") THEN store.table[key].version ELSE store.clock
+
+(* R17.6: the value of a write.  Sharing.versionAt, for StateChange.SayAt *)
 Written(store, owner, key, isLarge, time) ==
     [key |-> key, owner |-> owner, isLarge |-> isLarge, at |-> time,
-     version |-> Larger(store.clock + 1, IF On("clock") THEN time ELSE 0)]
+     version |-> Larger(KnownVersion(store, key) + (IF On("plusOne") THEN 1 ELSE 0), IF On("clock") THEN time ELSE 0)]
 =============================================================================
