@@ -62,6 +62,7 @@ internal sealed class Modes
             PresenceMode.Name => Presence(),
             "peers" => Peers(),
             "signalr" => SignalRMode.RunAsync(_args[1..]),
+            StateMode.Name => State(),
             _ => null,
         };
 
@@ -151,6 +152,13 @@ internal sealed class Modes
         var seconds = _options.Number("--seconds", 30, SecondsOfDay) ?? 60;
         _options.RefuseOthers();
         return JobsMode.RunAsync(jobs, TimeSpan.FromSeconds(seconds), _isJson);
+    }
+
+    private Task<int> State()
+    {
+        var seconds = _options.Number("--seconds", 1, SecondsOfDay) ?? 30;
+        _options.RefuseOthers();
+        return StateMode.RunAsync(TimeSpan.FromSeconds(seconds), _isJson);
     }
 
     private Task<int> Forwarding()

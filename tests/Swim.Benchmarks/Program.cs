@@ -19,6 +19,8 @@ const string Usage = """
                                                       processor time and memory of `swim agent` in a cluster; Linux only
     jobs --jobs N [--seconds N] [--json]              three members with idle jobs, a row for each 20 s; it counts all
                                                       traffic on the loopback interface
+    state [--seconds N] [--json]                      eight members that write twenty small values a second for --seconds,
+                                                      beside 0 to 30,000 settled keys: traffic, a join and a stop
     forwarding [--rounds N] [--json]                  requests and WebSockets through another instance, beside YARP alone
     presence [--connections N] [--sockets N] [--json] who is online on three instances: memory, traffic, a rolling restart
                                                       and a kill; it counts all traffic on the loopback interface
