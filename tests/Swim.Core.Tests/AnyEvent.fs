@@ -96,7 +96,13 @@ let private item (dice: Dice) : SharedItem<TestId> =
     let key = if kind = SharedItemKind.Metadata then "" else $"key {dice.Below 3}"
     let length = dice.Pick [ 0; 5; 5; 1024; 1025; 2000; 65_536 ]
     let content = if dice.Chance 20 then ReadOnlyMemory.Empty else Given.payload length
-    SharedItem(kind, key, identity dice, uint64 (dice.Below 4), length, content)
+    let item = SharedItem(kind, key, identity dice, uint64 (dice.Below 4), length, content)
+
+    // R17.11: the member has been running for a second, so the events with the highest version are older than it is.
+    if kind = SharedItemKind.Event && item.Version > 1UL then
+        item.WithAge(EventAge(1000L, int64 item.Version * 400L, AgeCarriage.Required))
+    else
+        item
 
 /// What a message of a sync says: of any number of ranges, some of which differ.
 let private syncPart (dice: Dice) (kind: MessageKind) : SyncPart =

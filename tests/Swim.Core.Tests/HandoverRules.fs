@@ -38,7 +38,28 @@ let private clockTests =
         <| fun () ->
             let one, other = pair ()
             exchange [ one; other ] (writeAt one 900UL "earlier") |> ignore
-            Expect.equal (versionsIn (writeAt other 200UL "later")) [ 901UL ] "the next Lamport time"
+            Expect.equal (versionsIn (writeAt other 200UL "later")) [ 901UL ] "the next version of that key"
+
+        testCase
+            "R17.6 a clock that is ahead raises the versions of its keys and of events, and of no other key"
+        <| fun () ->
+            for edition, expected in [ RuleEdition.Current, 200UL; RuleEdition.NoReadmission, 9001UL ] do
+                let one, other = pair ()
+                other.State.RuleEdition <- edition
+                let ahead = SharedItem(SharedItemKind.State, "size", one.Identity, 9000UL, 1, bytes "x")
+                exchange [ one; other ] (one.Step(ChangeState(StateChange.SayAt, ahead))) |> ignore
+
+                Expect.equal
+                    (versionsIn (writeAt other 200UL "later"))
+                    [ expected ]
+                    $"another key, with {edition}"
+
+                let event = other.Step(share SharedItemKind.Event "deploy" "1")
+
+                Expect.isGreaterThan
+                    (List.exactlyOne (versionsIn event))
+                    9000UL
+                    "the Lamport time of an event"
 
         testCase "R17.6 no time exhausts the versions"
         <| fun () ->

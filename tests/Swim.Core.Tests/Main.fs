@@ -33,6 +33,9 @@ let private all =
             SharingRules.tests
             SharingBoundRules.tests
             HandoverRules.tests
+            RoomRules.tests
+            EventAgeRules.tests
+            SyncCostRules.tests
             StrangerRules.tests
             DriverRules.tests
             DriverProperties.tests

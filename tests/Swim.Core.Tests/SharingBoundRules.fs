@@ -1,4 +1,4 @@
-/// R17.2: bounds of what members say to all others.
+/// R17.2, R17.10: bounds of what members say to all others.
 module Swim.Core.Tests.SharingBoundRules
 
 open System
@@ -76,11 +76,12 @@ let private versionTests =
 
 let private roomTests =
     [
-        testCase "R17.2 states take no more than half of the table, so events still arrive"
+        testCase "R17.10 states take no more than their room, so events still arrive"
         <| fun () ->
             let one, other = pair ()
-            Expect.equal (flood one (statesOf 33_000 ReadOnlyMemory.Empty)) [ SwimError.NoRoom ] "an error"
-            Expect.equal (Seq.length (State.sharedItems one.State)) 32_768 "half of the places"
+            let errors = statesOf 66_000 (bytes "x") |> Array.chunkBySize 33_000 |> Array.map (flood one)
+            Expect.equal errors [| []; [ SwimError.NoRoom ] |] "an error"
+            Expect.equal (Seq.length (State.sharedItems one.State)) 65_536 "twice the room for its own keys"
 
             let asked = other.Step(share SharedItemKind.Event "deploy" "42")
             Expect.equal (eventsIn (exchange [ one; other ] asked)) [ 1 ] "told"
@@ -89,12 +90,12 @@ let private roomTests =
             Expect.equal refused [ Report SwimError.NoRoom ] "the caller is told, and no member"
             Expect.hasLength (delivered (one.Step(share SharedItemKind.State "key 7" "5"))) 1 "a known key"
 
-        testCase "R17.2 the contents of all states have a bound"
+        testCase "R17.10 the contents of all states have a bound"
         <| fun () ->
             let one, _ = pair ()
-            Expect.equal (flood one (statesOf 2_000 (Given.payload 60_000))) [ SwimError.NoRoom ] "an error"
-            Expect.equal (Seq.length (State.sharedItems one.State)) 1_118 "64 MiB"
-            let notices = statesOf 2_000 (Given.payload 60_000) |> Array.skip 1_500 |> Array.map _.Notice
+            Expect.equal (flood one (statesOf 3_000 (Given.payload 60_000))) [ SwimError.NoRoom ] "an error"
+            Expect.equal (Seq.length (State.sharedItems one.State)) 2_236 "128 MiB"
+            let notices = statesOf 3_000 (Given.payload 60_000) |> Array.skip 2_500 |> Array.map _.Notice
             Expect.equal (flood one notices) [ SwimError.NoRoom ] "no content is asked for"
     ]
 

@@ -89,7 +89,7 @@ ApplyMany(table, records) ==
 Places(ranges, first, last) == {s \in Subject : s >= first /\ s <= last /\ RangeOf(s) \in ranges}
 
 (* As many of these subjects as fit, in the order of their places, and the *)
-(* last place that they cover.  Syncing.gather                             *)
+(* last place that they cover.  SyncPlaces.gather                          *)
 Fitting(chosen) == {s \in chosen : Cardinality({t \in chosen : t <= s}) <= Room}
 Covered(chosen, last) ==
     IF Fitting(chosen) = chosen THEN last

@@ -73,7 +73,7 @@ Meet(me, identities) ==
     [me EXCEPT !.known = [n \in Node |-> IF identities[n] > @[n].g THEN [g |-> identities[n], v |-> 0] ELSE @[n]]]
 
 (* R17.2: an event that was forgotten, or is older than one of the same    *)
-(* member that was.  Sharing.wasForgotten                                  *)
+(* member that was.  ForgettingEvents.wasForgotten                         *)
 WasForgotten(me, event) ==
     LET last == me.last[event.a]
     IN /\ On("memory")
@@ -194,7 +194,7 @@ SayEvent(member) ==
     /\ Say(member, Item("event", member, views[member].known[member].g, views[member].clock + 1))
 
 (* R17.2: an event is not fresh any more, and later it is forgotten.       *)
-(* Sharing.forgetEvent                                                     *)
+(* ForgettingEvents.forget                                                 *)
 Spend(member, event) ==
     /\ views' = [views EXCEPT ![member].items = @ \ {event}, ![member].spent = @ \cup {event}]
     /\ pair' = {}

@@ -10,8 +10,8 @@ namespace Swim;
 /// </summary>
 /// <typeparam name="TIdentity">The identity of members.</typeparam>
 /// <param name="codec">The codec of identities.</param>
-/// <param name="believes">Whether an item can have this version. One that cannot is left out when it is read.</param>
-internal sealed class ItemBytes<TIdentity>(ICodec<TIdentity> codec, Predicate<ulong>? believes)
+/// <param name="host">Without a host, every version is believed, and events have no ages.</param>
+internal sealed class ItemBytes<TIdentity>(ICodec<TIdentity> codec, HostView? host)
 {
     private const int VersionAt = 1;
     private const int LengthAt = VersionAt + sizeof(ulong);
@@ -23,6 +23,7 @@ internal sealed class ItemBytes<TIdentity>(ICodec<TIdentity> codec, Predicate<ul
     public bool TryWrite(ReadOnlySpan<SharedItem<TIdentity>> items, Span<byte> destination, out int written)
     {
         written = 0;
+        items = host is null ? items : AgeItems.Expand(items, host);
 
         if (!BinaryPrimitives.TryWriteUInt16BigEndian(destination, (ushort)items.Length))
         {
@@ -66,13 +67,12 @@ internal sealed class ItemBytes<TIdentity>(ICodec<TIdentity> codec, Predicate<ul
                 return false;
             }
 
-            if (believes is null || believes(item.Version))
-            {
-                read.Add(item);
-            }
+            read.Add(item);
         }
 
-        items = [.. read];
+        items = host is null
+            ? [.. read]
+            : [.. AgeItems.Fold(read, host).Where(item => host.Believes(item.Version))];
         return true;
     }
 

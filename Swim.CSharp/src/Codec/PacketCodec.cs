@@ -8,11 +8,11 @@ namespace Swim;
 /// <c>spec/wire-format.md</c> describes it byte by byte.
 /// </summary>
 /// <param name="codec">The codec of headers and member records.</param>
-/// <param name="believes">Whether a shared item can have this version; without it each can.</param>
-internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, Predicate<ulong>? believes = null)
+/// <param name="host">The host that judges the versions and ages of shared items, if there is one.</param>
+internal sealed class PacketCodec<TIdentity>(ICodec<TIdentity> codec, HostView? host = null)
     : IPacketFormat<TIdentity>
 {
-    private readonly ItemBytes<TIdentity> _items = new(codec, believes);
+    private readonly ItemBytes<TIdentity> _items = new(codec, host);
     private readonly PacketTail<TIdentity> _tail = new(codec);
 
     public int HeaderSize(in PacketHeader<TIdentity> header) =>

@@ -65,18 +65,18 @@ public sealed class WireProtocol<TIdentity>
     internal int MaxReceivedSize(int maxPacketSize) =>
         IsFoca ? Math.Max(maxPacketSize, FocaMaxPacketSize) : maxPacketSize;
 
-    /// <summary>Whether a shared item can have this version (R17.2); others are not read. Without it each can.</summary>
-    internal Predicate<ulong>? Believes { get; private init; }
+    /// <summary>The host that runs the member; null if the application runs it.</summary>
+    internal HostView? Host { get; private init; }
 
-    /// <summary>The same protocol with another codec, which writes the same, and with a bound for the versions of shared items.</summary>
-    internal WireProtocol<TIdentity> With(ICodec<TIdentity> codec, Predicate<ulong> believes) =>
-        new(Name, codec, IsFoca, _ignoresRefutedDowns) { Believes = believes };
+    /// <summary>The same protocol for a host, with another codec that writes the same.</summary>
+    internal WireProtocol<TIdentity> With(ICodec<TIdentity> codec, HostView host) =>
+        new(Name, codec, IsFoca, _ignoresRefutedDowns) { Host = host };
 
     /// <summary>The format of the packets of one member.</summary>
     internal IPacketFormat<TIdentity> CreateFormat() =>
         IsFoca
             ? new FocaPacketCodec<TIdentity>(Codec, _ignoresRefutedDowns)
-            : new PacketCodec<TIdentity>(Codec, Believes);
+            : new PacketCodec<TIdentity>(Codec, Host);
 }
 
 /// <summary>Factory methods for <see cref="WireProtocol{TIdentity}"/>.</summary>

@@ -46,6 +46,11 @@ internal sealed class SharedData<TIdentity>(State<TIdentity> state, IIdentityOpe
         && ItemTable.find(identities, item, Table) is >= 0 and var position
         && Table.Rows[position] is { IsSpent: false, Item.IsNotice: true };
 
+    /// <summary>R17.10: whether the member would drop this state or event of another member for lack of room.</summary>
+    public bool Drops(SharedItem<TIdentity> item) =>
+        (Lacks(item) || LacksContent(item))
+        && !ItemTable.hasRoom(identities, state.Room, RoomClaim.Granted, item, Table);
+
     /// <summary>The item about the same thing as this one; null if there is none.</summary>
     public SharedItem<TIdentity>? Find(SharedItem<TIdentity> item)
     {

@@ -101,6 +101,9 @@ public sealed partial class SwimInstance<TIdentity>
     /// <summary>Has an observer see every step from now on; to be called before the first.</summary>
     internal void Observe(IStepObserver<TIdentity> observer) => _driver.Observe(observer);
 
+    /// <summary>R17.10: gives the member room for fewer states and events, so that a test can fill it; to be called before the first step.</summary>
+    internal void LimitRoom(int items) => _driver.State.Room = new(items, ItemRoom.standard.Length);
+
     /// <summary>Has a watcher see what is sent, received and probed from now on.</summary>
     internal void Watch(IInstanceWatcher<TIdentity> watcher)
     {

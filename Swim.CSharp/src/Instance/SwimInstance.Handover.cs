@@ -38,28 +38,33 @@ public sealed partial class SwimInstance<TIdentity>
     }
 
     /// <summary>Sets a key with at least this version, also after the leave.</summary>
+    /// <param name="isPastLimit">R17.10: whether the write may use more room than the application has.</param>
     internal void SetStateAt(
         ulong time,
         string key,
         TIdentity owner,
         ReadOnlyMemory<byte> value,
+        bool isPastLimit,
         ISwimRuntime<TIdentity> runtime
     ) =>
         Change(
-            StateChange.SayAt,
+            isPastLimit ? StateChange.SayPastLimit : StateChange.SayAt,
             new(SharedItemKind.State, Checked(key), owner, time, value.Length, Copied(value)),
             runtime
         );
 
-    /// <summary>Publishes an event after the leave.</summary>
-    internal void PublishLateEvent(
+    /// <summary>Publishes an event whose age begins now (R17.11), also after the leave.</summary>
+    internal void PublishWithAge(
         string name,
         ReadOnlyMemory<byte> payload,
         ISwimRuntime<TIdentity> runtime
     ) =>
         Change(
             StateChange.SayEvent,
-            new(SharedItemKind.Event, Checked(name), Identity, 0, payload.Length, Copied(payload)),
+            new(SharedItemKind.Event, Checked(name), Identity, 0, payload.Length, Copied(payload))
+            {
+                Age = _protocol.Host?.AgeOf(0),
+            },
             runtime
         );
 

@@ -47,8 +47,18 @@ public sealed partial class SwimInstance<TIdentity>
     /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
     /// <see cref="SwimError.NoRoom"/>: it stores too many events.
     /// </exception>
-    public void PublishEvent(string name, ReadOnlyMemory<byte> payload, ISwimRuntime<TIdentity> runtime) =>
-        Share(SharedItemKind.Event, Checked(name), Copied(payload), runtime);
+    public void PublishEvent(string name, ReadOnlyMemory<byte> payload, ISwimRuntime<TIdentity> runtime)
+    {
+        // Only a host knows the time that an age needs. A member that has left refuses a Share.
+        if (_protocol.Host is null || _driver.State.HasLeft)
+        {
+            Share(SharedItemKind.Event, Checked(name), Copied(payload), runtime);
+        }
+        else
+        {
+            PublishWithAge(name, payload, runtime);
+        }
+    }
 
     /// <summary>Sends an answer to an event. Only the member that published the event receives it.</summary>
     /// <param name="asked">The event, as <see cref="ISwimRuntime{TIdentity}.Deliver"/> was given it.</param>

@@ -174,7 +174,7 @@ public sealed class SwimSnapshot<TIdentity>
     }
 
     /// <summary>The keys that take room, removed ones included (R17.4).</summary>
-    internal int StateCount => _state.Shared.Items.States.Items;
+    internal int StateCount => _state.Shared.Items.Usage.States.Items;
 
     /// <summary>Whether the member joined, and may still lack what the others know (R16.4).</summary>
     internal bool IsInFirstSync => _state.Sync.IsJoining;
@@ -195,12 +195,18 @@ public sealed class SwimSnapshot<TIdentity>
         return isSyncing;
     }
 
-    /// <summary>How full the table of states is, from 0 to 1: by keys or by bytes, whichever is more (R17.2).</summary>
-    internal double StateUtilization =>
-        Math.Max(
-            2.0 * StateCount / SharedItem.MaxItems,
-            2.0 * _state.Shared.Items.States.Length / SharedItem.MaxTotalLength
-        );
+    /// <summary>How much of the application's room its states take, from 0 to 1: by keys or by bytes, whichever is more (R17.10).</summary>
+    internal double StateUtilization
+    {
+        get
+        {
+            var (used, room) = (_state.Shared.Items.Usage.Keys, _state.Room);
+            return Math.Min(1, Math.Max((double)used.Items / room.Items, (double)used.Length / room.Length));
+        }
+    }
+
+    /// <summary>Whether the member may have to drop the values of other members (R17.10).</summary>
+    internal bool DoesStateOverflow => ItemRoom.overflows(_state.Room, _state.Shared.Items.Usage);
 
     /// <summary>What decides between two values of one version (R17.2).</summary>
     internal ulong FingerprintOf(TIdentity owner) => _identities.Fingerprint(owner);

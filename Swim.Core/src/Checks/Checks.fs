@@ -100,6 +100,7 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "AcksTellTheDigest" "R16.2" SyncChecks.acksTellTheDigest
             named "SyncsTellWhatIsKnown" "R16.3" SyncChecks.syncsTellWhatIsKnown
             named "ItemsAreToldOnce" "R17.2" SharingChecks.itemsAreToldOnce
+            named "NoEventPrecedesTheMember" "R17.11" SharingChecks.noEventPrecedesTheMember
             named "TheProvenStay" "R18.4" StrangerChecks.theProvenStay
             named "AnswersAreShort" "R18.4" StrangerChecks.answersAreShort
             named "PeriodicTimersContinue" "R8.4" TimerChecks.periodicTimersContinue

@@ -6,17 +6,24 @@ open Swim
 [<RequireQualifiedAccess>]
 module internal SharingChecks =
 
-    /// R17.2: there is one item about each thing, neither states nor events take more than their half of the table, each event is forgotten in the end, and the digest is the sum of the
-    /// items that are fresh.
+    let private usageOf (items: ItemTable<'Id>) : TableUsage =
+        let mutable usage = ItemRoom.nothing
+
+        for position in 0 .. items.Count - 1 do
+            usage <- ItemRoom.including items[position] usage
+
+        usage
+
+    /// R17.2, R17.10: there is one item about each thing, no part of the table exceeds its room, each event is forgotten in the end, and the
+    /// digest is the sum of the items that are fresh.
     let itemsAreInOrder (seen: Observation<'Id>) =
         let items = seen.After.Shared.Items
         let identities = seen.Rules.Identities
         let mutable total = 0UL
 
         obj.ReferenceEquals(items, seen.Before.Shared.Items)
-        || (items.States.IsWithinHalf
-            && items.Others.IsWithinHalf
-            && items.States.Items + items.Others.Items = items.Count
+        || (ItemRoom.isBounded seen.After.Room items.Usage
+            && items.Usage = usageOf items
             && Observation.forAll 0 items.Count (fun position ->
                 let row = items.Rows[position]
 
@@ -38,4 +45,12 @@ module internal SharingChecks =
                 let position = ItemTable.find identities item seen.Before.Shared.Items
 
                 position < 0 || ItemTable.isNewer identities seen.Before.Shared.Items[position] item
+            | _ -> true)
+
+    /// R17.11: no event is told that was published before the member started.
+    let noEventPrecedesTheMember (seen: Observation<'Id>) : bool =
+        Observation.forAll 0 seen.Effects.Count (fun index ->
+            match seen.Effects[index] with
+            | Deliver item when item.Kind = SharedItemKind.Event ->
+                isNull item.Age || not item.Age.PrecedesStart
             | _ -> true)

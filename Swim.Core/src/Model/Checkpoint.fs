@@ -206,9 +206,7 @@ module internal Checkpoint =
             BacklogCheckpoint.restore (fun _ item -> ItemTable.hashOf identities item) image.ItemQueue
 
         match struct (items, queue) with
-        | struct (ValueSome items, ValueSome queue) when
-            items.States.IsWithinHalf && items.Others.IsWithinHalf
-            ->
+        | struct (ValueSome items, ValueSome queue) when ItemRoom.isBounded ItemRoom.standard items.Usage ->
             ValueSome { Metadata = image.Metadata; Items = items; Queue = queue; Clock = image.Clock }
         | _ -> ValueNone
 

@@ -27,8 +27,9 @@ type StateChange =
     | Spend = 2uy
     /// Deletes a value that `Spend` has retired from the shared state, which frees its room.
     | Drop = 3uy
-    /// Does what `Say` does, with at least the version of the given item, which a host takes from its time of
-    /// day. A member that has left stores the value too, but only its host can pass it on.
+    /// Sets a key with the version of the given item, which a host takes from its time of day, or with the
+    /// next version of that key if that is higher. A member that has left stores the value too, but only its
+    /// host can pass it on.
     | SayAt = 4uy
     /// Publishes the given item as an event with the next version. A member that has left stores the event
     /// too, but only its host can pass it on.
@@ -40,6 +41,9 @@ type StateChange =
     /// Stores the given item as the metadata of its owner, if it is newer than the known metadata. The item is
     /// not passed on.
     | RestateMetadata = 8uy
+    /// Does what `SayAt` does, and may use the room that is kept for the states of other members. A host uses
+    /// it for removals and for the states of its features.
+    | SayPastLimit = 9uy
 
 // A struct, so that wrapping a packet allocates nothing.
 /// An input to the protocol: a received packet, a timer that is due, or a request of the application.

@@ -15,39 +15,16 @@ type internal ItemRow<'Id> =
         IsSpent: bool
     }
 
-/// How much of the table something takes.
-[<Struct; IsReadOnly; NoEquality; NoComparison>]
-type internal Usage =
-    {
-        Items: int
-        /// The bytes of the contents.
-        Length: int64
-    }
-
-    static member Nothing = { Items = 0; Length = 0L }
-
-    /// The same with so many more items and bytes, or fewer.
-    member usage.With(items: int, length: int) =
-        { Items = usage.Items + items; Length = usage.Length + int64 length }
-
-    /// Whether it is no more than half of the table, which is what states have, and what events have (R17.2).
-    member usage.IsWithinHalf =
-        usage.Items <= SharedItem.MaxItems / 2 && usage.Length <= SharedItem.MaxTotalLength / 2L
-
 /// The states and events that are known (R17.2), one for each key or event.
 [<Sealed>]
 [<EditorBrowsable(EditorBrowsableState.Never)>]
-type ItemTable<'Id>
-    internal (rows: Vector<ItemRow<'Id>>, index: IndexNode, digest: Digest, states: Usage, others: Usage) =
+type ItemTable<'Id> internal (rows: Vector<ItemRow<'Id>>, index: IndexNode, digest: Digest, usage: TableUsage)
+    =
 
     member internal _.Rows = rows
     member internal _.Index = index
 
-    /// What states take.
-    member internal _.States = states
-
-    /// What events take, what is remembered of them, and the answers to them that wait.
-    member internal _.Others = others
+    member internal _.Usage = usage
 
     /// The digest of the states and the fresh events (R16.1).
     member _.Digest = digest
@@ -66,7 +43,7 @@ module ItemTable =
 
     /// A table without items.
     let empty<'Id> () : ItemTable<'Id> =
-        ItemTable(Vector.empty (), HashIndex.empty (), Digest.empty, Usage.Nothing, Usage.Nothing)
+        ItemTable(Vector.empty (), HashIndex.empty (), Digest.empty, ItemRoom.nothing)
 
     /// Whether two items are about one thing: a state of one key, metadata of one member, or the same event.
     let isSameThing (identities: IIdentityOperations<'Id>) (left: SharedItem<'Id>) (right: SharedItem<'Id>) =
@@ -134,48 +111,27 @@ module ItemTable =
 
     let private place identities (item: SharedItem<'Id>) = HashIndex.place (hashOf identities item)
 
-    /// A table with these parts, in which an item of this kind takes so much more than in `table`, or less.
-    let private resized
-        (table: ItemTable<'Id>)
-        (kind: SharedItemKind)
-        items
-        length
-        (struct (rows, index, digest))
-        =
-        if kind = SharedItemKind.State then
-            ItemTable(rows, index, digest, table.States.With(items, length), table.Others)
-        else
-            ItemTable(rows, index, digest, table.States, table.Others.With(items, length))
-
-    /// R17.2: whether there is room for an item with its content. States have room of their own, and cannot take that of
-    /// events.
-    let internal hasRoom identities (item: SharedItem<'Id>) (table: ItemTable<'Id>) : bool =
+    /// R17.10: whether there is room for an item with its content.
+    let internal hasRoom identities room claim (item: SharedItem<'Id>) (table: ItemTable<'Id>) : bool =
         let position = find identities item table
-        let used = if item.Kind = SharedItemKind.State then table.States else table.Others
-
-        let after =
-            if position < 0 then
-                used.With(1, item.Length)
-            else
-                used.With(0, item.Length - table[position].Content.Length)
-
-        after.IsWithinHalf
+        let known = if position < 0 then ValueNone else ValueSome table[position]
+        ItemRoom.admits room claim known item table.Usage
 
     /// Puts an item at `position`, where one about the same thing is, or at the end.
     let internal put identities owner position (row: ItemRow<'Id>) (table: ItemTable<'Id>) : ItemTable<'Id> =
         let added = count identities row
-        let length = row.Item.Content.Length
+        let usage = ItemRoom.including row.Item table.Usage
 
         if position < 0 then
             let index = HashIndex.add owner (hashOf identities row.Item) table.Count table.Index
             let digest = Digest.add owner (place identities row.Item) added table.Digest
-            resized table row.Item.Kind 1 length (struct (Vector.push owner row table.Rows, index, digest))
+            ItemTable(Vector.push owner row table.Rows, index, digest, usage)
         else
             let difference = added - count identities table.Rows[position]
             let digest = Digest.add owner (place identities row.Item) difference table.Digest
-            let growth = length - table[position].Content.Length
-            let rows = Vector.set owner position row table.Rows
-            resized table row.Item.Kind 0 growth (struct (rows, table.Index, digest))
+            // The former item is read first, because a step changes its own nodes in place.
+            let usage = ItemRoom.excluding table[position] usage
+            ItemTable(Vector.set owner position row table.Rows, table.Index, digest, usage)
 
     /// Removes the item at `position`. The last one takes its place.
     let internal remove identities owner position (table: ItemTable<'Id>) : ItemTable<'Id> =
@@ -187,12 +143,12 @@ module ItemTable =
 
         let index = HashIndex.remove owner (hashOf identities removed.Item) position table.Index
 
-        let without = resized table removed.Item.Kind -1 -removed.Item.Content.Length
+        let usage = ItemRoom.excluding removed.Item table.Usage
 
         if position = last then
-            without (struct (Vector.pop owner table.Rows, index, digest))
+            ItemTable(Vector.pop owner table.Rows, index, digest, usage)
         else
             let moved = table.Rows[last]
             let index = HashIndex.move owner (hashOf identities moved.Item) last position index
             let rows = table.Rows |> Vector.set owner position moved |> Vector.pop owner
-            without (struct (rows, index, digest))
+            ItemTable(rows, index, digest, usage)

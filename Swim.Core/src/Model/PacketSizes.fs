@@ -33,11 +33,16 @@ module Packet =
     /// Returns the encoded size of a shared item, in bytes.
     let itemSize (rules: Rules<'Id>) (item: SharedItem<'Id>) : int =
         let owner = MemberRecord.alive item.Owner 0us
+        let head = itemOverhead + rules.Sizes.MemberSize &owner
+        let age = if item.CarriesAge then head + EventAge.Key.Length + EventAge.Size else 0
+        head + Text.Encoding.UTF8.GetByteCount item.Key + item.Content.Length + age
 
-        itemOverhead
-        + Text.Encoding.UTF8.GetByteCount item.Key
-        + rules.Sizes.MemberSize &owner
-        + item.Content.Length
+    /// R17.11: an event goes without its age if only that keeps it from fitting into so many bytes.
+    let internal fitting (rules: Rules<'Id>) (room: int) (item: SharedItem<'Id>) : SharedItem<'Id> =
+        if itemSize rules item > room && itemSize rules (item.Carrying false) <= room then
+            item.Carrying false
+        else
+            item
 
     // R16.2
     /// The size, in bytes, of the checksum (`Packet.Digest`) between the header and the updates of an `Ack`.

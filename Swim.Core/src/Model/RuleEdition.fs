@@ -4,7 +4,8 @@ namespace Swim.Core
 type internal RuleEdition =
     /// All rules.
     | Current = 0uy
-    /// All rules except R12.15, so only an `Announce` lifts the tombstone of an identity that cannot renew.
+    /// All rules except R12.15, so only an `Announce` lifts the tombstone of an identity that cannot renew. R16.12 and R17.10 are off
+    /// too, and every version counts from the Lamport clock.
     | NoReadmission = 1uy
     /// In addition, a `SyncRecords` always names a member that is Down in our view alone as Alive (R16.3).
     | SecondRollCall = 2uy
@@ -24,3 +25,6 @@ module internal RuleEdition =
 
     /// Whether R12.15 holds.
     let hasReadmission (edition: RuleEdition) : bool = edition < RuleEdition.NoReadmission
+
+    /// Whether R16.12, R17.10 and the versions of R17.6 hold, by which no key depends on the others.
+    let hasIndependentKeys (edition: RuleEdition) : bool = edition < RuleEdition.NoReadmission

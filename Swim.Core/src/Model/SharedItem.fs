@@ -2,6 +2,7 @@ namespace Swim
 
 open System
 open System.Text.Json.Serialization
+open Swim.Core
 
 // R17
 /// The kind of a shared item: metadata, a state, an event or an answer.
@@ -49,8 +50,8 @@ type SharedItem<'TIdentity>
     member _.Owner = owner
 
     /// The version of the item. Of two items about the same thing, the one with the higher version is newer.
-    /// Versions of states and events are Lamport times, which a host keeps from falling behind its time of day
-    /// when it writes a state.
+    /// Versions of states and events are Lamport times, except that a host gives a state its time of day, or
+    /// one more than the version of that key if that is higher.
     member _.Version = version
 
     /// The length of the full content in bytes, even if the item is only a notice.
@@ -63,6 +64,24 @@ type SharedItem<'TIdentity>
     /// receiver can request the content.
     member _.IsNotice = content.Length < length
 
+    /// R17.11: the age of an event, or of a piece of one; null outside a host. It is set only while a copy is made.
+    member val internal Age: EventAge = null with get, set
+
+    /// Whether a packet has the age after this item.
+    member internal item.CarriesAge: bool =
+        not (isNull item.Age) && item.Age.Carriage <> AgeCarriage.Omitted
+
+    member internal _.WithAge(age: EventAge) : SharedItem<'TIdentity> =
+        SharedItem(kind, key, owner, version, length, content, Age = age)
+
+    /// The same item, which a packet has with or without its age, if it has one.
+    member internal item.Carrying(age: bool) : SharedItem<'TIdentity> =
+        if isNull item.Age || item.CarriesAge = age then
+            item
+        else
+            let carriage = if age then AgeCarriage.Optional else AgeCarriage.Omitted
+            item.WithAge(EventAge(item.Age.ArrivedAt, item.Age.AtArrival, carriage))
+
     // Each notice has a notice in turn, so a serializer would never end.
     /// Returns a copy of the item without its content.
     [<JsonIgnore>]
@@ -70,7 +89,7 @@ type SharedItem<'TIdentity>
         if length = 0 then
             item
         else
-            SharedItem(kind, key, owner, version, length, ReadOnlyMemory.Empty)
+            SharedItem(kind, key, owner, version, length, ReadOnlyMemory.Empty, Age = item.Age)
 
     /// Whether the other object is a shared item with the same kind, key, owner, version, length and content.
     override _.Equals(other: obj) =
@@ -111,12 +130,13 @@ module SharedItem =
     [<Literal>]
     let ReservedPrefix = "swim:"
 
-    // R17.2
-    /// The maximum number of states and events that a member stores. Half of the limit applies to each kind.
+    // R17.10
+    /// The number of states and events up to which a member lets its application add more. Half of the limit
+    /// applies to each kind. A member accepts more from other members, so that concurrent writes fit.
     [<Literal>]
     let MaxItems = 65536
 
-    /// The maximum total size of the states and events that a member stores, in bytes. Half of the limit applies
-    /// to each kind.
+    /// The total size of the states and events up to which a member lets its application add more, in bytes.
+    /// Half of the limit applies to each kind.
     [<Literal>]
     let MaxTotalLength = 134217728L

@@ -24,7 +24,7 @@ type SharedKnowledge<'Id> =
 [<EditorBrowsable(EditorBrowsableState.Never)>]
 module SharedKnowledge =
 
-    /// How long an event is fresh: a member that missed it gets it by a sync. It is remembered as long again.
+    /// How long after its publication an event is fresh: a member that missed it gets it by a sync. It is remembered as long again.
     let Freshness = TimeSpan.FromMinutes 1.0
 
     /// The highest version that is believed whatever we know. No cluster counts so far.

@@ -151,6 +151,9 @@ type State<'Id> internal (source: State<'Id>) =
     /// Which rules this member has: all, unless the recording of an earlier release is replayed.
     member val internal RuleEdition: RuleEdition = source.RuleEdition with get, set
 
+    /// R17.10: the limit for this member's own items. Only tests make it smaller, so that they can fill the table.
+    member val internal Room: Usage = source.Room with get, set
+
     /// Whether there are roll calls. What a roll call concludes must be open to refutation, and its members must be asked
     /// again: else a short blackout would leave every member alone for good.
     member internal state.HasRollCall(config: inref<SwimConfig>) : bool =
@@ -276,6 +279,7 @@ module State =
             Broadcasts = Backlog.empty (),
             Health = LocalHealth.good,
             RollCall = RollCall.none,
+            Room = ItemRoom.standard,
             DownQuestions = DownQuestions.none,
             Probe = Probe.none 0u,
             Shared = SharedKnowledge.none (),

@@ -96,7 +96,7 @@ module internal Answering =
         let answer = answerTo asked asked.Owner content
         let position = ItemTable.find step.Identities answer shared.Items
 
-        if not (ItemTable.hasRoom step.Identities answer shared.Items) then
+        if not (step.HasRoom(RoomClaim.Granted, answer)) then
             step.Report SwimError.NoRoom
         elif isFresh then
             let row = { Item = answer; IsSpent = true }
@@ -115,7 +115,7 @@ module internal Answering =
         elif not (step.IsAtOurAddress asked.Owner) then
             let header = Sending.headerTo step asked.Owner Message.items
             // The event came from any member. There is room for an answer as long as it, and always for a notice.
-            let longer = max (sizeOf step asked) (sizeOf step answer.Notice)
+            let longer = max (sizeOf step (asked.Carrying false)) (sizeOf step answer.Notice)
             let size = step.Rules.Sizes.HeaderSize &header + Packet.ItemsOverhead + longer
             let question = { header with Source = asked.Owner; Destination = step.State.Identity }
             let isStranger = Strangers.hearAgain step &question size

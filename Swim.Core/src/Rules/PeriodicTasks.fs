@@ -29,7 +29,7 @@ module internal PeriodicTasks =
             if step.State.Updates.Count > 0 || step.State.Broadcasts.Count > 0 then
                 Sending.gossipTo step count
 
-            Sharing.gossip step count)
+            ItemQueue.gossip step count)
 
     /// Announces to a few Down members, also while Idle (R12.3). If no record is left, the timer is not scheduled
     /// again until there is one.

@@ -86,7 +86,7 @@ module internal Probing =
 
                     // R17: without periodic gossip, shared items wait for a probe.
                     if not step.Rules.Config.PeriodicGossip.HasValue then
-                        Sharing.gossip step 1
+                        ItemQueue.gossip step 1
 
                     step.Schedule(
                         ProbeRandomMember step.State.Token,

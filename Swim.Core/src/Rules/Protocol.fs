@@ -63,7 +63,7 @@ module Protocol =
         | SendNack(origin, number) -> Helping.giveUp step origin number
         | AskDown sequence -> AskingDown.fire step sequence
         | SyncDue sequence -> Syncing.fire step sequence
-        | ForgetEvent(owner, version) -> Sharing.forgetEvent step owner version
+        | ForgetEvent(owner, version) -> ForgettingEvents.forget step owner version
 
     /// R12.6: a member that left sends nothing of its own accord.
     let private unlessLeft (step: StepContext<'Id>) (operation: StepContext<'Id> -> unit) =
@@ -97,8 +97,7 @@ module Protocol =
             Receiving.applyMany step (if disseminate then UpdateOrigin.gossip else UpdateOrigin.known) updates
         | HealthObserved isHealthy -> Health.observe step isHealthy
         | StreamFailed peer -> Syncing.continueByDatagrams step peer
-        | Share(kind, key, content) ->
-            unlessLeft step (fun step -> Sharing.share step step.State.Identity 0UL kind key content)
+        | Share(kind, key, content) -> unlessLeft step (fun step -> Sharing.share step kind key content)
         | AnswerEvent(asked, content) ->
             unlessLeft step (fun step -> Answering.answerEvent step asked content)
         | BroadcastAccepted(key, payload) -> acceptBroadcast step state key payload

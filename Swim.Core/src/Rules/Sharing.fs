@@ -7,55 +7,12 @@ open Swim
 [<RequireQualifiedAccess>]
 module internal Sharing =
 
-    /// The bytes of the largest content that a sync carries; a longer one is asked for.
-    [<Literal>]
-    let private MaxInSync = 1024
+    /// Tells the user of a new item. R17.11: an event from before our start is only passed on.
+    let private deliver (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit =
+        if item.Kind <> SharedItemKind.Event || isNull item.Age || not item.Age.PrecedesStart then
+            step.Emit(Deliver item)
 
-    /// The slot of what waits to be passed on about the same thing, or -1.
-    let private slotOf (step: StepContext<'Id>) (item: SharedItem<'Id>) : int =
-        let queue = step.State.Shared.Queue
-
-        queue.Index
-        |> SlotIndex.findWhere (ItemTable.hashOf step.Identities item) (fun slot ->
-            ItemTable.isSameThing step.Identities queue.Entries[slot].Item item)
-
-    /// Queues an item in place of an older one about the same thing. One that no datagram has room for becomes a notice.
-    let private enqueue (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit =
-        let most = Sending.mostOf step PacketChannel.Datagram
-        let room = Answering.roomIn step most step.State.Identity Message.items
-        let item = if Answering.sizeOf step item <= room then item else item.Notice
-        let size = Answering.sizeOf step item
-        let queue = step.State.Shared.Queue
-        let slot = slotOf step item
-
-        if size <= room then
-            let queue =
-                if slot >= 0 then
-                    Backlog.replaceAt step.Owner slot item size step.Transmissions queue
-                else
-                    let hash = ItemTable.hashOf step.Identities item
-                    Backlog.add step.Owner item hash size step.Transmissions queue
-
-            step.SetShared { step.State.Shared with Queue = queue }
-
-    /// Sends what is queued to `count` active members.
-    let gossip (step: StepContext<'Id>) count : unit =
-        if step.State.Shared.Queue.Count > 0 then
-            for destination in Choosing.active step count ValueNone false do
-                let most = Sending.mostOf step PacketChannel.Datagram
-                let room = Answering.roomIn step most destination Message.items
-                let chosen = ResizeArray<SharedItem<'Id>>()
-
-                let struct (queue, _) = Backlog.fill step.Owner room 0 -1 chosen step.State.Shared.Queue
-
-                step.SetShared { step.State.Shared with Queue = queue }
-
-                if chosen.Count > 0 then
-                    Sending.sendItems step Message.items destination PacketChannel.Datagram chosen
-
-    let private deliver (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit = step.Emit(Deliver item)
-
-    /// R17.2: takes a state or an event into the table.
+    /// R17.2: takes a state or an event into the table. R17.11: passing an event on does not renew it.
     let private keep (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit =
         let shared = step.State.Shared
         let position = ItemTable.find step.Identities item shared.Items
@@ -66,7 +23,13 @@ module internal Sharing =
         step.SetShared { shared with Items = items; Clock = max shared.Clock item.Version }
 
         if item.Kind = SharedItemKind.Event then
-            step.Schedule(ForgetEvent(item.Owner, item.Version), SharedKnowledge.Freshness)
+            let fresh =
+                if isNull item.Age then
+                    SharedKnowledge.Freshness
+                else
+                    item.Age.Remaining SharedKnowledge.Freshness
+
+            step.Schedule(ForgetEvent(item.Owner, item.Version), fresh)
 
     /// R17.1: takes what a member says of itself into its row.
     let private keepMetadata (step: StepContext<'Id>) position (item: SharedItem<'Id>) : unit =
@@ -82,64 +45,74 @@ module internal Sharing =
             SharedItem(SharedItemKind.Metadata, "", step.State.Identity, version, content.Length, content)
 
         step.SetShared { step.State.Shared with Metadata = ValueSome item }
-        enqueue step item
+        ItemQueue.enqueue step item
         item
 
-    /// R17.2: whether the table has room for a state or an event.
-    let private hasRoom (step: StepContext<'Id>) (item: SharedItem<'Id>) : bool =
-        ItemTable.hasRoom step.Identities item step.State.Shared.Items
-
-    /// R17: says something to all members, and begins with a few. `owner` is that of a state or an event, and `time` is
-    /// the lowest version that it may get (R17.6).
-    let share
-        (step: StepContext<'Id>)
-        (owner: 'Id)
-        (time: uint64)
-        kind
-        (key: string)
-        (content: Payload)
-        : unit =
+    /// R17.6: the version of a state that a host writes at `time`. It counts from that key alone, so a wrong clock stays with its keys.
+    let private versionAt (step: StepContext<'Id>) (state: SharedItem<'Id>) (time: uint64) : uint64 =
         let shared = step.State.Shared
+        let position = ItemTable.find step.Identities state shared.Items
 
-        let said =
-            if kind = SharedItemKind.Metadata then
-                let version =
-                    match shared.Metadata with
-                    | ValueSome before -> before.Version + 1UL
-                    | ValueNone -> 1UL
+        let known =
+            if not (RuleEdition.hasIndependentKeys step.State.RuleEdition) then shared.Clock
+            elif position >= 0 then shared.Items[position].Version
+            else 0UL
 
-                ValueSome(describe step version content)
-            else
-                let version = max (shared.Clock + 1UL) (min time SharedKnowledge.MaxVersion)
-                let item = SharedItem(kind, key, owner, version, content.Length, content)
+        max (known + 1UL) (min time SharedKnowledge.MaxVersion)
 
-                if hasRoom step item then
-                    keep step item
-                    enqueue step item
-                    ValueSome item
-                else
-                    ValueNone
+    /// Tells our user what we have said, and begins to spread it with a few members.
+    let private announce (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit =
+        deliver step item
 
-        match said with
-        | ValueSome item ->
-            deliver step item
+        if not step.State.HasLeft then
+            ItemQueue.gossip step step.Rules.Config.IndirectProbes
 
-            if not step.State.HasLeft then
-                gossip step step.Rules.Config.IndirectProbes
-        | ValueNone -> step.Report SwimError.NoRoom
+    /// R17.2: says a state or an event to all members, with this version.
+    let private say
+        (step: StepContext<'Id>)
+        (claim: RoomClaim)
+        (draft: SharedItem<'Id>)
+        (version: uint64)
+        : unit =
+        let item =
+            SharedItem(
+                draft.Kind,
+                draft.Key,
+                draft.Owner,
+                version,
+                draft.Length,
+                draft.Content,
+                Age = draft.Age
+            )
+
+        if step.HasRoom(claim, item) then
+            keep step item
+            ItemQueue.enqueue step item
+            announce step item
+        else
+            step.Report SwimError.NoRoom
+
+    /// R17.2: says a state or an event with the next Lamport time.
+    let private sayNext (step: StepContext<'Id>) (draft: SharedItem<'Id>) : unit =
+        say step RoomClaim.Own draft (step.State.Shared.Clock + 1UL)
+
+    /// R17: says something to all members.
+    let share (step: StepContext<'Id>) (kind: SharedItemKind) (key: string) (content: Payload) : unit =
+        if kind = SharedItemKind.Metadata then
+            let version =
+                match step.State.Shared.Metadata with
+                | ValueSome before -> before.Version + 1UL
+                | ValueNone -> 1UL
+
+            announce step (describe step version content)
+        else
+            sayNext step (SharedItem(kind, key, step.State.Identity, 0UL, content.Length, content))
 
     /// R17.1: our identity changed, so what we say of ourselves is said anew.
     let renew (step: StepContext<'Id>) : unit =
         match step.State.Shared.Metadata with
         | ValueSome metadata -> describe step (metadata.Version + 1UL) metadata.Content |> ignore
         | ValueNone -> ()
-
-    /// R17.2: whether an event was forgotten, or is older than one of the same member that was.
-    let private wasForgotten (step: StepContext<'Id>) (event: SharedItem<'Id>) : bool =
-        let items = step.State.Shared.Items
-        let trace = ItemTable.trace event
-        let position = ItemTable.find step.Identities trace items
-        position >= 0 && not (ItemTable.isNewer step.Identities items[position] trace)
 
     /// R17.2: whether a version can follow one that we know. Without a bound forged items could lead to the highest version
     /// there is, and end all later ones.
@@ -162,7 +135,7 @@ module internal Sharing =
         if
             (told.Version > version || (told.Version = version && not isOurs))
             && isPlausible version told.Version
-            && slotOf step told < 0
+            && ItemQueue.slotOf step told < 0
         then
             describe step (told.Version + 1UL) content |> ignore
 
@@ -190,7 +163,7 @@ module internal Sharing =
             let position = ItemTable.find step.Identities item items
 
             if position < 0 then
-                if item.Kind = SharedItemKind.Event && wasForgotten step item then
+                if item.Kind = SharedItemKind.Event && ForgettingEvents.wasForgotten step item then
                     ValueNone
                 else
                     ValueSome -1
@@ -230,7 +203,8 @@ module internal Sharing =
         let mutable isFull = false
 
         for index in 0 .. items.Count - 1 do
-            let item = items[index]
+            // R17.11: an event that came without its age is passed on with the time since its arrival.
+            let item = items[index].Carrying true
 
             if item.Kind = SharedItemKind.Answer then
                 // A stream is opened for nothing else.
@@ -242,7 +216,9 @@ module internal Sharing =
                 refute step item
             else
                 match placeOf step item with
-                | ValueSome _ when item.Kind <> SharedItemKind.Metadata && not (hasRoom step item) ->
+                | ValueSome _ when
+                    item.Kind <> SharedItemKind.Metadata && not (step.HasRoom(RoomClaim.Granted, item))
+                    ->
                     isFull <- true
                 | ValueSome _ when item.IsNotice && not (isJoining && item.Kind = SharedItemKind.Event) ->
                     missing.Add item
@@ -253,7 +229,7 @@ module internal Sharing =
                         keep step item
 
                     if disseminates then
-                        enqueue step item
+                        ItemQueue.enqueue step item
 
                     if not (isJoining && item.Kind = SharedItemKind.Event) then
                         deliver step item
@@ -264,52 +240,6 @@ module internal Sharing =
 
         if missing.Count > 0 then
             Answering.sendAll step Message.itemRequest source PacketChannel.Stream missing
-
-    /// R17.2, R17.4: what is spent is not passed on.
-    let private withdraw (step: StepContext<'Id>) (event: SharedItem<'Id>) : unit =
-        let queue = step.State.Shared.Queue
-        let slot = slotOf step event
-
-        if slot >= 0 then
-            step.SetShared { step.State.Shared with Queue = Backlog.removeAt step.Owner slot queue }
-
-    /// R17.2: removes what is at a position of the table, and leaves a trace of it if it is the latest of its member.
-    let private bury (step: StepContext<'Id>) position : unit =
-        let shared = step.State.Shared
-        let trace = ItemTable.trace shared.Items[position]
-        let items = ItemTable.remove step.Identities step.Owner position shared.Items
-        let known = ItemTable.find step.Identities trace items
-
-        if known < 0 || ItemTable.isNewer step.Identities items[known] trace then
-            let row = { Item = trace; IsSpent = true }
-            step.SetShared { shared with Items = ItemTable.put step.Identities step.Owner known row items }
-            step.Schedule(ForgetEvent(trace.Owner, trace.Version), step.Rules.Config.RemoveDownAfter)
-        else
-            step.SetShared { shared with Items = items }
-
-    /// R17.2: an event is not fresh any more: it is remembered for as long again, and then as the latest of its member, so
-    /// that it is not told twice.
-    let forgetEvent (step: StepContext<'Id>) (owner: 'Id) (version: uint64) : unit =
-        let event = SharedItem(SharedItemKind.Event, "", owner, version, 0, ReadOnlyMemory.Empty)
-        Answering.release step event
-        let shared = step.State.Shared
-        let position = ItemTable.find step.Identities event shared.Items
-
-        if position < 0 then
-            let trace = ItemTable.find step.Identities (ItemTable.trace event) shared.Items
-
-            // The trace of a later event has a timer of its own.
-            if trace >= 0 && shared.Items[trace].Version = version then
-                let items = ItemTable.remove step.Identities step.Owner trace shared.Items
-                step.SetShared { shared with Items = items }
-        elif shared.Items.Rows[position].IsSpent then
-            bury step position
-        else
-            let spent = { Item = shared.Items[position].Notice; IsSpent = true }
-            let items = ItemTable.put step.Identities step.Owner position spent shared.Items
-            step.SetShared { shared with Items = items }
-            withdraw step event
-            step.Schedule(ForgetEvent(owner, version), SharedKnowledge.Freshness)
 
     /// R17.9: takes the metadata of another member from the host.
     let restateMetadata (step: StepContext<'Id>) (told: SharedItem<'Id>) : unit =
@@ -334,7 +264,12 @@ module internal Sharing =
             | StateChange.RestateEvent -> SharedItemKind.Event
             | _ -> SharedItemKind.State
 
-        let item = SharedItem(kind, state.Key, state.Owner, state.Version, content.Length, content)
+        let age = if kind = SharedItemKind.Event then state.Age else null
+
+        let item =
+            SharedItem(kind, state.Key, state.Owner, state.Version, content.Length, content, Age = age)
+                .Carrying
+                true
 
         let shared = step.State.Shared
         let position = ItemTable.find step.Identities item shared.Items
@@ -343,34 +278,31 @@ module internal Sharing =
         match change with
         | StateChange.Say when step.State.HasLeft -> step.Report SwimError.NotConnected
         | StateChange.Say
-        | StateChange.SayEvent -> share step item.Owner 0UL item.Kind item.Key content
-        | StateChange.SayAt -> share step item.Owner item.Version item.Kind item.Key content
+        | StateChange.SayEvent -> sayNext step item
+        | StateChange.SayAt -> say step RoomClaim.Own item (versionAt step item item.Version)
+        | StateChange.SayPastLimit -> say step RoomClaim.Granted item (versionAt step item item.Version)
         | StateChange.Restate
-        | StateChange.RestateEvent when (placeOf step item).IsSome && hasRoom step item ->
+        | StateChange.RestateEvent when (placeOf step item).IsSome && step.HasRoom(RoomClaim.Granted, item) ->
             keep step item
-            enqueue step item
+            ItemQueue.enqueue step item
             deliver step item
         // R17.7: a member that has joined after this event gets its content only to pass it on.
         | StateChange.RestateEvent when
             isCurrent
             && shared.Items[position].IsNotice
             && not shared.Items.Rows[position].IsSpent
-            && hasRoom step item
+            && step.HasRoom(RoomClaim.Granted, item)
             ->
             let row = { Item = item; IsSpent = false }
             let items = ItemTable.put step.Identities step.Owner position row shared.Items
             step.SetShared { shared with Items = items }
-            enqueue step item
+            ItemQueue.enqueue step item
         | StateChange.Spend when isCurrent && shared.Items[position].Length = 0 ->
             let spent = { Item = shared.Items[position]; IsSpent = true }
             let items = ItemTable.put step.Identities step.Owner position spent shared.Items
             step.SetShared { shared with Items = items }
-            withdraw step item
+            ItemQueue.withdraw step item
         | StateChange.Drop when isCurrent && shared.Items.Rows[position].IsSpent ->
             let items = ItemTable.remove step.Identities step.Owner position shared.Items
             step.SetShared { shared with Items = items }
         | _ -> ()
-
-    /// What a packet of a sync says of an item: its content too if that is short.
-    let forSync (item: SharedItem<'Id>) : SharedItem<'Id> =
-        if item.Length <= MaxInSync then item else item.Notice

@@ -101,6 +101,16 @@ type internal StepContext<'Id when 'Id: equality>() =
 
     member step.SetShared(shared: SharedKnowledge<'Id>) = step.Change().Shared <- shared
 
+    /// R17.10: whether the table has room for a state, an event or an answer.
+    member _.HasRoom(claim: RoomClaim, item: SharedItem<'Id>) : bool =
+        let claim =
+            if RuleEdition.hasIndependentKeys state.RuleEdition then
+                claim
+            else
+                RoomClaim.Earlier
+
+        ItemTable.hasRoom rules.Identities state.Room claim item state.Shared.Items
+
     /// The owner of the nodes that this step makes.
     member _.Owner: Owner =
         if isNull owner then

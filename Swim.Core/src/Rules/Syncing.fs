@@ -35,6 +35,9 @@ module internal Syncing =
     let private rest (step: StepContext<'Id>) : unit =
         set step SyncPhase.Resting ValueNone PacketChannel.Datagram |> ignore
 
+    let private await (step: StepContext<'Id>) (peer: 'Id) (wait: TimeSpan) : unit =
+        step.Schedule(SyncDue(set step SyncPhase.Waiting (ValueSome peer) PacketChannel.Stream), wait)
+
     /// The bytes that a message of a sync has after its header.
     let private roomFor (step: StepContext<'Id>) destination message channel : int =
         let header = Sending.headerTo step destination message
@@ -80,8 +83,7 @@ module internal Syncing =
         if Strangers.isProven step peer then
             start step peer PacketChannel.Datagram
         else
-            let sequence = set step SyncPhase.Waiting (ValueSome peer) PacketChannel.Stream
-            step.Schedule(SyncDue sequence, step.Rules.Config.ProbePeriod + step.Rules.Config.ProbeRtt)
+            await step peer (step.Rules.Config.ProbePeriod + step.Rules.Config.ProbeRtt)
 
     /// R16.2: a digest that differs may only be news on its way, so a sync begins if they differ for longer than that.
     let hearDigest (step: StepContext<'Id>) (source: 'Id) (digest: uint64) : unit =
@@ -103,11 +105,16 @@ module internal Syncing =
                 ()
             elif progress.Phase = SyncPhase.Waiting then
                 step.Change().Sync <- { progress with Peer = ValueSome source }
+            elif
+                progress.Phase = SyncPhase.Resting
+                && ItemRoom.overflows step.State.Room step.State.Shared.Items.Usage
+            then
+                // R17.10: tables that overflow stay different, so a sync brings little.
+                await step source SharedKnowledge.Freshness
             elif progress.Phase = SyncPhase.Resting && progress.HasLearned then
                 start step source PacketChannel.Stream
             elif progress.Phase = SyncPhase.Resting then
-                let sequence = set step SyncPhase.Waiting (ValueSome source) PacketChannel.Stream
-                step.Schedule(SyncDue sequence, Sizing.spreading &step.Rules.Config step.KnownMembers)
+                await step source (Sizing.spreading &step.Rules.Config step.KnownMembers)
 
     /// R16.2: the time for news to spread, or for an answer, is over. No answer over a stream may mean that none leads to
     /// the other, which a host finds out later than we ask (R16.3).
@@ -152,31 +159,6 @@ module internal Syncing =
             startByDatagrams step peer
         | _ -> ()
 
-    /// Visits what an index has in these ranges, in the order of the places from `first` to `last`, while `take` has room
-    /// for it. Returns the last place that is covered.
-    let private gather (ranges: bool[]) (first: uint32) (last: uint32) (take: int -> bool) index : uint32 =
-        let mutable covered = last
-        let mutable next = SyncPart.NextFrom(ranges, uint64 first)
-
-        let visit ending place position =
-            if place > ending then
-                false
-            elif take position then
-                true
-            else
-                // A place that is too much for a packet is passed, so that the sync comes to an end.
-                covered <- if place > first then place - 1u else first
-                next <- ValueNone
-                false
-
-        while next.IsSome && next.Value <= last do
-            let start = next.Value
-            let ending = min last (SyncPart.EndOf(ranges, start))
-            next <- SyncPart.NextFrom(ranges, uint64 ending + 1UL)
-            HashIndex.visitFrom start (visit ending) index
-
-        covered
-
     /// R16.3: tells what we know in these ranges from `first` on, as much as fits. `suspects` names as Suspect what is Down in our view alone.
     let private sendRecords
         (step: StepContext<'Id>)
@@ -197,19 +179,19 @@ module internal Syncing =
             let record = if suspects then Row.lacked &row else Row.shared &row
 
             not (Row.isShared &row)
-            || piece.TryAdd(ValueSome record, ValueOption.map Sharing.forSync row.Metadata)
+            || piece.TryAdd(ValueSome record, ValueOption.map SyncItems.withShortContent row.Metadata)
 
         let addItem position =
             items.Rows[position].IsSpent
-            || piece.TryAdd(ValueNone, ValueSome(Sharing.forSync items[position]))
+            || piece.TryAdd(ValueNone, ValueSome(SyncItems.listed step channel ranges items[position]))
 
-        let last = gather ranges first UInt32.MaxValue addMember members.Index
-        let last = gather ranges first last addItem items.Index
+        let last = SyncPlaces.gather ranges first UInt32.MaxValue addMember members.Index
+        let last = SyncPlaces.gather ranges first last addItem items.Index
         let part = SyncPart.OfRanges(ranges, first, last)
 
         // What we say of ourselves, as our record is in the header.
         if first = 0u then
-            piece.TryAdd(ValueNone, ValueOption.map Sharing.forSync step.State.Shared.Metadata)
+            piece.TryAdd(ValueNone, ValueOption.map SyncItems.withShortContent step.State.Shared.Metadata)
             |> ignore
 
         Sending.sendSync step Message.syncRecords destination channel part piece.Records piece.Items
@@ -220,16 +202,16 @@ module internal Syncing =
         let members = step.State.Members
         let theirs = packet.Sync.Sums
         let ours = ownSums step theirs.Length
-        let ranges = Array.map2 (<>) theirs ours
+        let ranges = SyncItems.rangesFor step packet.Channel theirs ours
 
-        let lacksNoOther (range: int) (differs: bool) : bool =
-            not differs
-            || theirs[range] + MemberTable.sumOfOurViewAlone ours.Length range members = ours[range]
+        let lacksNoOther (range: int) (sum: uint64) : bool =
+            theirs[range] = sum
+            || theirs[range] + MemberTable.sumOfOurViewAlone ours.Length range members = sum
 
         let suspects =
             members.OurViewAloneCount > 0
             && RuleEdition.hasSuspectsInSyncs step.State.RuleEdition
-            && Array.forall id (Array.mapi lacksNoOther ranges)
+            && Array.forall id (Array.mapi lacksNoOther ours)
 
         sendRecords step packet.Header.Source packet.Channel ranges 0u suspects
 
@@ -310,7 +292,7 @@ module internal Syncing =
 
             let said =
                 if repeats then
-                    ValueOption.map Sharing.forSync row.Metadata
+                    ValueOption.map SyncItems.withShortContent row.Metadata
                 else
                     told.Lacks row.Metadata
 
@@ -336,11 +318,11 @@ module internal Syncing =
         let addItem position =
             items.Rows[position].IsSpent
             || (told.Has items[position] && not repeats)
-            || piece.TryAdd(ValueNone, ValueSome(Sharing.forSync items[position]))
+            || piece.TryAdd(ValueNone, ValueSome(SyncItems.withShortContent items[position]))
 
         let add = addLacking step source told repeats piece
-        let last = gather part.Ranges part.First part.Last add step.State.Members.Index
-        let last = gather part.Ranges part.First last addItem items.Index
+        let last = SyncPlaces.gather part.Ranges part.First part.Last add step.State.Members.Index
+        let last = SyncPlaces.gather part.Ranges part.First last addItem items.Index
         let isDone = (SyncPart.NextFrom(part.Ranges, uint64 last + 1UL)).IsNone
         let own = told.Lacks step.State.Shared.Metadata
 

@@ -27,6 +27,11 @@ internal sealed class OwnMetadata(HostedMember member)
     // Whether streams pass; null until one has brought a packet or has failed.
     private bool? _doStreamsPass;
 
+    /// <summary>Whether no stream may lead to the other members. A member that is alone assumes that streams will pass.</summary>
+    public bool LacksStreams =>
+        !member.Options.Streams
+        || !(_doStreamsPass ?? member.Instance.ConnectionState != ConnectionState.Active);
+
     public ReadOnlyMemory<byte> PublicKey { get; set; }
 
     /// <summary>A change is told with the next metadata, or by <see cref="SayTraits"/>.</summary>

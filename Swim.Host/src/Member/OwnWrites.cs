@@ -6,23 +6,26 @@ internal sealed class OwnWrites(HostedMember member)
     // Others would refuse a version from a clock beyond this year (R17.2), and with it all later writes of this member.
     private const int LastPlausibleYear = 2090;
 
+    private ulong Time => member.Clock.GetUtcNow().Year <= LastPlausibleYear ? member.Clock.Generation : 0;
+
     /// <summary>Sets a key of the application. The value replaces all that were written earlier by the clock, even those that are unknown here.</summary>
-    /// <param name="mark">The mark of a lifetime or a removal (R17.4); null for none.</param>
-    public void SetState(string key, ReadOnlyMemory<byte> value, NodeIdentity? mark = null)
-    {
-        var time = member.Clock.GetUtcNow().Year <= LastPlausibleYear ? member.Clock.Generation : 0;
-        Set(time, key, value, mark ?? member.Identity);
-    }
+    /// <param name="mark">The mark of a lifetime (R17.4); null for none.</param>
+    public void SetState(string key, ReadOnlyMemory<byte> value, NodeIdentity? mark = null) =>
+        Set(Time, key, value, mark ?? member.Identity, isPastLimit: false);
+
+    /// <summary>Removes a key of the application, although its state may be full (R17.10).</summary>
+    public void RemoveState(string key, NodeIdentity mark) =>
+        Set(Time, key, default, mark, isPastLimit: true);
 
     /// <summary>Sets a key of a feature. The value builds on the known one, so it gets no advantage over values that are unknown here.</summary>
     public void UpdateState(string key, ReadOnlyMemory<byte> value) =>
-        Set(time: 0, key, value, member.Identity);
+        Set(time: 0, key, value, member.Identity, isPastLimit: true);
 
     public void Publish(string name, ReadOnlyMemory<byte> payload)
     {
         if (member.Life.Now.IsFinishing)
         {
-            member.Instance.PublishLateEvent(name, payload, member.Runtime);
+            member.Instance.PublishWithAge(name, payload, member.Runtime);
             NoteIfLate();
         }
         else
@@ -38,7 +41,7 @@ internal sealed class OwnWrites(HostedMember member)
         return isNew;
     }
 
-    private void Set(ulong time, string key, ReadOnlyMemory<byte> value, NodeIdentity owner)
+    private void Set(ulong time, string key, ReadOnlyMemory<byte> value, NodeIdentity owner, bool isPastLimit)
     {
         if (member.Life.Now is { Stage: LifeStage.Left, IsStopping: false })
         {
@@ -48,7 +51,7 @@ internal sealed class OwnWrites(HostedMember member)
             );
         }
 
-        member.Instance.SetStateAt(time, key, owner, value, member.Runtime);
+        member.Instance.SetStateAt(time, key, owner, value, isPastLimit, member.Runtime);
         NoteIfLate();
     }
 

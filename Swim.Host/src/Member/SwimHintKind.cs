@@ -129,4 +129,9 @@ public enum SwimHintKind
 
     /// <summary>No TCP connection to a member can be opened, although it answers over UDP.</summary>
     TcpBlocked,
+
+    /// <summary>
+    /// A key of the shared state has a version that is far ahead of the local clock, so clocks do not order its writes.
+    /// </summary>
+    VersionAhead,
 }

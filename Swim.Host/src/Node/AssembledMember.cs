@@ -164,9 +164,15 @@ internal sealed class AssembledMember
             world.Clock,
             signatures is null ? protocol.Codec : new SigningCodec(signatures)
         );
-        var instance = create(identity, protocol.With(codec, codec.IsPlausible), options.ChooseRandomSeed());
+        HostedMember? member = null;
+        var host = new HostView(
+            codec.IsPlausible,
+            () => world.Clock.Now / TimeSpan.TicksPerMillisecond,
+            () => member!.Metadata.LacksStreams
+        );
+        var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());
         signatures?.Self = () => (instance.Identity, instance.Incarnation);
-        var member = new HostedMember(
+        member = new HostedMember(
             options,
             world.Keys,
             instance,
@@ -189,6 +195,7 @@ internal sealed class AssembledMember
             removed,
             new StateSweeper(Member, removed, Asking),
             new StateRoomHint(Member, Diagnosis.Hints),
+            new VersionAheadHint(Member, Diagnosis.Hints),
             new GossipWarnings(Member),
         ];
     }

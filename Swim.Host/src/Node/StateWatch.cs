@@ -25,6 +25,9 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     // The keys whose changes were lost since the last comparison; null if any key may differ.
     private HashSet<string>? _lost;
 
+    // The state of the last comparison, until the queue has passed it.
+    private SharedData<NodeIdentity>? _compared;
+
     public static bool IsReserved(string key) =>
         key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal);
 
@@ -48,32 +51,9 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     {
         var watch = create();
         using var reader = watch.Subscribe(changes);
-        SharedData<NodeIdentity>? compared = null;
-        SharedItem<NodeIdentity>? next = null;
 
-        while (true)
+        for (var news = watch.Begin(); ; news = watch.TakeNext(reader))
         {
-            IEnumerable<SwimSharedValue> news;
-
-            if (next is null)
-            {
-                // The keys are taken first, so that the snapshot has their changes.
-                var lost = watch.TakeLostKeys();
-                compared = watch.Data;
-                news = watch.Compare(compared, lost);
-            }
-            else if (compared?.Lacks(next) == false)
-            {
-                // The snapshot was ahead of the queue, and the comparison may not have included this key.
-                news = watch.Report(next.Key, compared.Find(next));
-            }
-            else
-            {
-                // Changes come in order, so no later one can be older than the comparison.
-                compared = null;
-                news = watch.Report(next.Key, next);
-            }
-
             foreach (var value in news)
             {
                 stop.ThrowIfCancellationRequested();
@@ -84,9 +64,6 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
             {
                 yield break;
             }
-
-            var (state, missed) = reader.Take(skipsAllAfterLoss: true);
-            next = missed == 0 ? state : null;
         }
     }
 
@@ -108,10 +85,42 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
         } while (await pace.WaitForNextTickAsync(stop).ConfigureAwait(false));
     }
 
+    public Feed<SharedItem<NodeIdentity>>.Reader Subscribe(Feed<SharedItem<NodeIdentity>> changes) =>
+        changes.Add(text, isPrefix, NoteLost);
+
+    /// <summary>Returns the current values. Call it once, after <see cref="Subscribe"/>.</summary>
+    public IEnumerable<SwimSharedValue> Begin() => CatchUp();
+
+    /// <summary>Returns what the next change means for the reader, or all that it has missed. The previous result must have been read to its end.</summary>
+    public IEnumerable<SwimSharedValue> TakeNext(Feed<SharedItem<NodeIdentity>>.Reader reader)
+    {
+        var (next, missed) = reader.Take(skipsAllAfterLoss: true);
+
+        if (next is null || missed > 0)
+        {
+            return CatchUp();
+        }
+
+        // The snapshot was ahead of the queue, and the comparison may not have included this key.
+        if (_compared?.Lacks(next) == false)
+        {
+            return Report(next.Key, _compared.Find(next));
+        }
+
+        // Changes come in order, so no later one can be older than the comparison.
+        _compared = null;
+        return Report(next.Key, next);
+    }
+
     private SharedData<NodeIdentity> Data => readSnapshot().Data;
 
-    private Feed<SharedItem<NodeIdentity>>.Reader Subscribe(Feed<SharedItem<NodeIdentity>> changes) =>
-        changes.Add(text, isPrefix, NoteLost);
+    private IEnumerable<SwimSharedValue> CatchUp()
+    {
+        // The keys are taken first, so that the snapshot has their changes.
+        var lost = TakeLostKeys();
+        _compared = Data;
+        return Compare(_compared, lost);
+    }
 
     private void NoteLost(SharedItem<NodeIdentity> state)
     {

@@ -43,6 +43,9 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     /// <summary>Whether each step of the core runs under its checks.</summary>
     public bool ChecksSteps { get; set; }
 
+    /// <summary>For how many keys, and as many events, the members have room that start from now on; null for the product's limit.</summary>
+    public int? Room { get; set; }
+
     /// <summary>Whether processes keep what they log and are told. Among thousands of members that would fill the memory.</summary>
     public bool KeepsHistory { get; init; } = true;
 

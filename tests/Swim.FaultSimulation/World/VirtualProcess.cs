@@ -74,6 +74,11 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
                 instance.Observe(new StepChecks());
             }
 
+            if (cluster.Room is { } room)
+            {
+                instance.LimitRoom(room);
+            }
+
             return instance;
         }
     }

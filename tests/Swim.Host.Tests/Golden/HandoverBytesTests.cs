@@ -44,6 +44,31 @@ public sealed class HandoverBytesTests
     }
 
     [Fact]
+    public void A_receipt_has_the_count_of_the_items_and_a_bit_for_each_that_is_lacking()
+    {
+        SharedItem<NodeIdentity>[] items =
+        [
+            .. Enumerable
+                .Range(0, 9)
+                .Select(number => new SharedItem<NodeIdentity>(
+                    SharedItemKind.State,
+                    $"{number}",
+                    default,
+                    1,
+                    number % 2,
+                    default
+                )),
+        ];
+
+        var receipt = ItemReceipt.Write(items, item => item.Key is "1" or "8");
+
+        Assert.Equal("0900" + "0201", Convert.ToHexString(receipt));
+        Assert.Equal([items[1], items[8]], ItemReceipt.Read(receipt, items));
+        Assert.Equal(items[1..], ItemReceipt.Read(receipt, items[1..]));
+        Assert.Equal([items[1], items[3]], ItemReceipt.Read(default, items[..4]));
+    }
+
+    [Fact]
     public void An_age_has_its_key_version_and_remaining_time()
     {
         var lifetimes = new VirtualCluster().Start().Parts.Lifetimes;

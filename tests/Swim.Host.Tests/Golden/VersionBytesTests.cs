@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Golden;
 
 /// <summary>
-/// The versions of writes (R17.6), as release 0.1.0-alpha.0.1233 chooses them. Members compare them as plain numbers, so another unit or
+/// The versions of writes (R17.6), in the unit that release 0.1.0-alpha.0.1233 has. Members compare them as plain numbers, so another unit or
 /// epoch would let the writes of one release always win.
 /// </summary>
 public sealed class VersionBytesTests
@@ -15,6 +15,7 @@ public sealed class VersionBytesTests
 
         one.SetState("first", 1);
         one.SetState("second", 2);
+        one.SetState("second", 3);
         one.Publish("event");
 
         // That is 2026-01-01 00:00:02.5 UTC.

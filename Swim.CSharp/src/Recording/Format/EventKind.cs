@@ -24,6 +24,9 @@ internal enum EventKind : byte
     Share = 14,
     AnswerEvent = 15,
     ChangeState = 16,
+
+    /// <summary>The age of one item in the event that follows (R17.11).</summary>
+    Age = 17,
 }
 
 /// <summary>The kind of each event of the core.</summary>

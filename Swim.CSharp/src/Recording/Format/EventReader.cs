@@ -12,6 +12,38 @@ internal sealed class EventReader<TIdentity>(ICodec<TIdentity> codec)
     /// <summary>Reads an event, which ends where the bytes do; null if it cannot be read.</summary>
     public Event<TIdentity>? Read(ref ByteReader reader)
     {
+        List<(int Index, EventAge Age)>? ages = null;
+
+        while (reader.Rest is [(byte)EventKind.Age, ..] && !reader.Failed)
+        {
+            reader.Byte();
+            (ages ??= []).Add((reader.Int32(), reader.ReadAge()));
+        }
+
+        var happened = ReadWithoutAges(ref reader);
+        var items = happened switch
+        {
+            { IsPacketReceived: true, packet.Items: var received } => received,
+            { IsChangeState: true, state: { } changed } => new SharedItem<TIdentity>[] { changed! },
+            _ => [],
+        };
+
+        foreach (var (index, age) in ages ?? [])
+        {
+            if (index >= items.Count)
+            {
+                reader.Fail();
+                return null;
+            }
+
+            items[index].Age = age;
+        }
+
+        return happened;
+    }
+
+    private Event<TIdentity>? ReadWithoutAges(ref ByteReader reader)
+    {
         switch ((EventKind)reader.Byte())
         {
             case EventKind.PacketReceived when !reader.Failed:
@@ -78,7 +110,7 @@ internal sealed class EventReader<TIdentity>(ICodec<TIdentity> codec)
     {
         var change = (StateChange)(byte)(reader.Byte() - EventKinds.FirstStateChange);
 
-        if (change > StateChange.RestateMetadata)
+        if (change > StateChange.SayPastLimit)
         {
             reader.Fail();
         }

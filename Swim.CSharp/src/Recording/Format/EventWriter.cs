@@ -22,6 +22,7 @@ internal sealed class EventWriter<TIdentity>(ICodec<TIdentity> codec, bool keeps
     /// <exception cref="RecordingException">The format, or a packet, cannot hold the event.</exception>
     public void Write(ByteWriter writer, State<TIdentity> before, in Event<TIdentity> happened)
     {
+        WriteAges(writer, happened);
         writer.Byte((byte)EventKinds.Of(happened));
 
         switch (EventKinds.Of(happened))
@@ -65,6 +66,25 @@ internal sealed class EventWriter<TIdentity>(ICodec<TIdentity> codec, bool keeps
                 writer.Bits(AnswersOf(happened.key!, before));
                 writer.Bytes(keepsPayloads ? happened.payload.Span : Zeros(happened.payload.Length));
                 break;
+        }
+    }
+
+    /// <summary>An age names the uptime of this member, so the bytes of a packet cannot hold it.</summary>
+    private static void WriteAges(ByteWriter writer, in Event<TIdentity> happened)
+    {
+        ReadOnlySpan<SharedItem<TIdentity>> items =
+            happened.IsPacketReceived ? happened.packet.Items
+            : happened.IsChangeState ? new SharedItem<TIdentity>[] { happened.state! }
+            : [];
+
+        for (var index = 0; index < items.Length; index++)
+        {
+            if (items[index].Age is { } age)
+            {
+                writer.Byte((byte)EventKind.Age);
+                writer.Varint((ulong)index);
+                writer.WriteAge(age);
+            }
         }
     }
 

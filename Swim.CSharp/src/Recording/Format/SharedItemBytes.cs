@@ -5,6 +5,9 @@ namespace Swim.Recording.Format;
 /// <summary>Shared items (R17) in a recording.</summary>
 internal static class SharedItemBytes
 {
+    // The first byte of an item has this bit if an age follows it.
+    private const byte HasAge = 0x80;
+
     /// <summary>Writes an item, its content as it is or as zeros.</summary>
     public static void WriteItem<TIdentity>(
         this ByteWriter writer,
@@ -13,7 +16,13 @@ internal static class SharedItemBytes
         bool keepsContent
     )
     {
-        writer.Byte((byte)item.Kind);
+        writer.Byte((byte)((byte)item.Kind | (item.Age is null ? 0 : HasAge)));
+
+        if (item.Age is not null)
+        {
+            writer.WriteAge(item.Age);
+        }
+
         writer.Text(item.Key);
         writer.WriteIdentity(codec, item.Owner);
         writer.Varint(item.Version);
@@ -33,15 +42,21 @@ internal static class SharedItemBytes
         ICodec<TIdentity> codec
     )
     {
+        var first = reader.Byte();
+        var age = (first & HasAge) == 0 ? null : reader.ReadAge();
+
         // Arguments are evaluated from left to right, in the order in which they were written.
         var item = new SharedItem<TIdentity>(
-            (SharedItemKind)reader.Byte(),
+            (SharedItemKind)(first & ~HasAge),
             reader.Text(),
             reader.ReadIdentity(codec),
             reader.Varint(),
             reader.Int32(),
             reader.Bytes(reader.Int32()).ToArray()
-        );
+        )
+        {
+            Age = age,
+        };
 
         // A content is there as a whole, or not at all.
         if (
@@ -54,5 +69,24 @@ internal static class SharedItemBytes
         }
 
         return item;
+    }
+
+    public static void WriteAge(this ByteWriter writer, EventAge age)
+    {
+        writer.Varint((ulong)age.ArrivedAt);
+        writer.Varint((ulong)age.AtArrival);
+        writer.Byte((byte)age.Carriage);
+    }
+
+    public static EventAge ReadAge(this ref ByteReader reader)
+    {
+        var age = new EventAge(reader.Int64(), reader.Number(), (AgeCarriage)reader.Byte());
+
+        if (age.Carriage > AgeCarriage.Omitted)
+        {
+            reader.Fail();
+        }
+
+        return age;
     }
 }

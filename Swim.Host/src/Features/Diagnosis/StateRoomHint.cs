@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>Says that the table of states fills, before it is full (R17.2).</summary>
+/// <summary>Says that the table of states fills, before it is full, and that it overflows (R17.10).</summary>
 internal sealed class StateRoomHint(HostedMember member, HintBoard hints) : Feature
 {
     // Apart, so that a table near the bound is logged once.
@@ -11,6 +11,11 @@ internal sealed class StateRoomHint(HostedMember member, HintBoard hints) : Feat
         "The shared state has reached 80% of its room (32,768 keys, 64 MiB); when it is full, new keys are refused. "
         + "Remove keys that are done with (RemoveStateAsync), or set them with a lifetime. "
         + "Their room comes back within minutes, once all members run a version that can remove keys.";
+
+    private const string OverflowText =
+        "The shared state has twice the values that it has room for, because members have added them at the same time or behind a partition. "
+        + "This member drops further values of others, so the members may differ. "
+        + "Remove keys that are done with (RemoveStateAsync); the members then agree again within minutes.";
 
     // Nothing is delivered when room comes back.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
@@ -29,6 +34,11 @@ internal sealed class StateRoomHint(HostedMember member, HintBoard hints) : Feat
     {
         _stands = member.Snapshot.StateUtilization >= (_stands ? Ends : Begins);
         hints.Set(SwimHintKind.StateFills, "", _stands ? Text : null);
+        hints.Set(
+            SwimHintKind.StateFills,
+            "overflow",
+            member.Snapshot.DoesStateOverflow ? OverflowText : null
+        );
         DueAt = member.Clock.After(_stands ? Period : null);
     }
 }

@@ -5,15 +5,18 @@ internal sealed class DatagramDetour
 {
     private readonly Transfer _requests;
     private readonly HashSet<SharedItem<NodeIdentity>> _incomplete = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<SharedItem<NodeIdentity>> _lacking = new(ReferenceEqualityComparer.Instance);
+    private readonly SharedItem<NodeIdentity>[] _items;
     private bool _isIgnored;
 
     /// <param name="requests">An empty transfer to the same member.</param>
     public DatagramDetour(HostedMember member, Transfer requests, SharedItem<NodeIdentity>[] items)
     {
         _requests = requests;
+        _items = items;
         _incomplete.UnionWith(items);
         var room = requests.DatagramRoom;
-        requests.AddItems(items.Where(item => member.Instance.SizeOf(item) <= room), _incomplete.ExceptWith);
+        requests.AddItems(items.Where(item => member.Instance.SizeOf(item) <= room), Note);
 
         foreach (var item in items.Where(item => member.Instance.SizeOf(item) > room))
         {
@@ -25,6 +28,9 @@ internal sealed class DatagramDetour
 
     /// <summary>Returns whether the reply shows progress.</summary>
     public bool Take(HandoverReply reply) => _requests.Take(reply) && !_isIgnored;
+
+    /// <summary>Returns the reply that the request would have got over its stream.</summary>
+    public byte[] WriteReceipt() => ItemReceipt.Write(_items, _lacking.Contains);
 
     public void Advance()
     {
@@ -38,9 +44,15 @@ internal sealed class DatagramDetour
     {
         _isIgnored |= receipt == ItemPieces.Receipt.Ignored;
 
-        if (receipt == ItemPieces.Receipt.Complete)
+        if (receipt is ItemPieces.Receipt.Complete or ItemPieces.Receipt.Dropped)
         {
-            _incomplete.Remove(item);
+            Note([item], receipt == ItemPieces.Receipt.Dropped ? [item] : []);
         }
+    }
+
+    private void Note(SharedItem<NodeIdentity>[] sent, SharedItem<NodeIdentity>[] lacking)
+    {
+        _incomplete.ExceptWith(sent);
+        _lacking.UnionWith(lacking);
     }
 }

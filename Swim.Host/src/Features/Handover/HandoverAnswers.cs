@@ -46,8 +46,12 @@ internal sealed class HandoverAnswers(
 
         TakeMetadata(packet.Items);
 
+        var hasItems =
+            request.Kind == HandoverKind.Take
+            && packet.Items is [_, { Kind: SharedItemKind.State or SharedItemKind.Event }, ..];
         var body = request.Kind switch
         {
+            _ when hasItems => ItemReceipt.Write(packet.Items.Skip(1), Lacks),
             HandoverKind.Status => new HandoverStatus(member.Snapshot.Data.Digest, joining.ReadyFor).Write(),
             HandoverKind.Compare => ItemComparison.Answer(member.Snapshot.Data, request.Body.Span),
             HandoverKind.Ages => AgeComparison.Answer(lifetimes, request.Body.Span),
@@ -67,11 +71,18 @@ internal sealed class HandoverAnswers(
         {
             SendWaitingAnswer(packet, route);
         }
-        else if (body.Length <= request.Body.Length)
+        else if (hasItems || body.Length <= request.Body.Length)
         {
             var reply = request with { Role = member.Life.Now.ToRole(), Body = body };
             sender.Reply(packet, [reply.ToItem(packet.Items[0].Owner), .. ItemsFor(packet, request)], route);
         }
+    }
+
+    /// <summary>A whole item that has room was either taken, or is an event that this member has forgotten.</summary>
+    private bool Lacks(SharedItem<NodeIdentity> item)
+    {
+        var data = member.Snapshot.Data;
+        return item.IsNotice ? data.Lacks(item) || data.LacksContent(item) : data.Drops(item);
     }
 
     private void TakeRecords(ArraySegment<MemberRecord<NodeIdentity>> records)

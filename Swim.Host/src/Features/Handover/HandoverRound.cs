@@ -191,6 +191,11 @@ internal abstract class HandoverRound
             Log.ItemNeedsStream(Member.Logger, item.Kind, PrintableText.Of(item.Key), item.Length);
         }
 
+        if (Data.DescribeDropped() is { } dropped)
+        {
+            Log.DataNotHandedOver(Member.Logger, dropped);
+        }
+
         Data.Confirm(attempt.Data);
         _attempts.Clear();
         return AfterTransfer();

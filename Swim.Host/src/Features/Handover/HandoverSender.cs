@@ -57,6 +57,20 @@ internal sealed class HandoverSender(HostedMember member)
         }
 
         var packet = PacketOf(peer, number, request);
+
+        // R17.11: without a stream, an event that fills a datagram can go only without its age.
+        if (!member.Options.Streams && Instance.SizeOf(packet) > DatagramSize)
+        {
+            packet = PacketOf(
+                peer,
+                number,
+                request with
+                {
+                    Items = Array.ConvertAll(request.Items, ItemAges.WithoutAge),
+                }
+            );
+        }
+
         var channel = request.NeedsStream ? PacketChannel.Stream : ChannelFor(packet, DatagramSize);
         Send(packet, channel, member.Runtime);
         return channel;

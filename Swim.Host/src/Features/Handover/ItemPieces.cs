@@ -25,6 +25,9 @@ internal sealed class ItemPieces(HostedMember member) : Feature
 
         /// <summary>The receiver has the whole item, or a later one.</summary>
         Complete,
+
+        /// <summary>The receiver has no room for the item (R17.10).</summary>
+        Dropped,
     }
 
     /// <summary>Returns the requests for an item, or none if a datagram has too little room.</summary>
@@ -81,6 +84,11 @@ internal sealed class ItemPieces(HostedMember member) : Feature
             return Receipt.Complete;
         }
 
+        if (member.Snapshot.Data.Drops(notice))
+        {
+            return Receipt.Dropped;
+        }
+
         DueAt = member.Clock.After(IdleTime);
         var assembly = AssemblyOf(source, notice);
         bytes.CopyTo(assembly.Content.AsMemory(offset));
@@ -92,10 +100,15 @@ internal sealed class ItemPieces(HostedMember member) : Feature
         }
 
         _assemblies.Remove(assembly);
-        member.Instance.Adopt(
-            new(kind, key, piece.Owner, piece.Version, length, assembly.Content),
-            member.Runtime
+        var item = new SharedItem<NodeIdentity>(
+            kind,
+            key,
+            piece.Owner,
+            piece.Version,
+            length,
+            assembly.Content
         );
+        member.Instance.Adopt(item.WithAgeOf(piece), member.Runtime);
         return Receipt.Complete;
     }
 
@@ -114,7 +127,14 @@ internal sealed class ItemPieces(HostedMember member) : Feature
         writer.WriteNumber((uint)offset);
         writer.WriteBytes(item.Content.Span.Slice(offset, length));
         var content = writer.ToArray();
-        return new(SharedItemKind.Answer, Key, item.Owner, item.Version, content.Length, content);
+        return new SharedItem<NodeIdentity>(
+            SharedItemKind.Answer,
+            Key,
+            item.Owner,
+            item.Version,
+            content.Length,
+            content
+        ).WithAgeOf(item);
     }
 
     /// <summary>No sender of this release has so many pieces for an item.</summary>

@@ -118,7 +118,7 @@ internal sealed class LeaveRound : HandoverRound
         foreach (var other in silent)
         {
             var transfer = Departure.CreateTransfer(other);
-            transfer.AddItems(items, taken: _ => { });
+            transfer.AddItems(items, answered: (_, _) => { });
             transfer.SendBlindly();
         }
     }

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The long values and tags that the syncs of a joining member have named, and whose contents have not arrived.</summary>
+/// <summary>The values and tags that the syncs of a joining member have named, and whose contents have not arrived.</summary>
 internal sealed class MissingItems(HostedMember member)
 {
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _values = [];
@@ -35,7 +35,7 @@ internal sealed class MissingItems(HostedMember member)
     /// <summary>Says what is missing, as a sentence for the log; null if nothing is.</summary>
     public string? Describe() =>
         HasValues
-            ? $"Values of more than 1 KiB have not arrived ({_values.Count} in all, such as '{PrintableText.Of(_values.Keys.First())}'), and they need TCP"
+            ? $"Values have not arrived ({_values.Count} in all, such as '{PrintableText.Of(_values.Keys.First())}'), and they need TCP"
         : Any ? $"The tags of {_tags.Keys.First(IsActive)} have not arrived, and they need TCP"
         : null;
 

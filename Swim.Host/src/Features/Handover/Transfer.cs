@@ -59,6 +59,18 @@ internal sealed class Transfer(
 
     public void Add(params IEnumerable<HandoverRequest> stage) => _stages.Enqueue(stage.GetEnumerator());
 
+    /// <summary>Calls back when the present stages are confirmed, so that further ones can depend on their replies.</summary>
+    public void AddLater(Action addStages)
+    {
+        Add(Call());
+
+        IEnumerable<HandoverRequest> Call()
+        {
+            addStages();
+            yield break;
+        }
+    }
+
     /// <summary>Sets the request that follows all stages, including those that a reply adds.</summary>
     public void AddLast(HandoverRequest request) => _last = request;
 
@@ -87,26 +99,27 @@ internal sealed class Transfer(
         );
 
     /// <summary>The newest items go first, because other members are least likely to have them. Those for datagrams precede those for a stream.</summary>
-    /// <param name="taken">Gets the items of each request that the peer has confirmed.</param>
-    public void AddItems(
-        IEnumerable<SharedItem<NodeIdentity>> items,
-        Action<SharedItem<NodeIdentity>[]> taken
-    )
+    public IEnumerable<SharedItem<NodeIdentity>> InOrder(IEnumerable<SharedItem<NodeIdentity>> items)
+    {
+        var room = DatagramRoom;
+        return items
+            .OrderBy(item => member.Instance.SizeOf(item) > room)
+            .ThenByDescending(item => item.Version);
+    }
+
+    public void AddItems(IEnumerable<SharedItem<NodeIdentity>> items, ItemsAnswered answered)
     {
         var room = DatagramRoom;
         var bySendable = items.ToLookup(item =>
-            member.Options.Streams || member.Instance.SizeOf(item) <= room
+            member.Options.Streams || member.Instance.SizeOf(item.WithoutAge()) <= room
         );
         Omitted.AddRange(bySendable[false]);
-        var ordered = bySendable[true]
-            .OrderBy(item => member.Instance.SizeOf(item) > room)
-            .ThenByDescending(item => item.Version);
         Add(
-            Pack(ordered, member.Instance.SizeOf, index => RoomOf(index, StreamRoom))
+            Pack(InOrder(bySendable[true]), member.Instance.SizeOf, index => RoomOf(index, StreamRoom))
                 .Select(some => new HandoverRequest(HandoverKind.Take)
                 {
                     Items = some,
-                    Replied = _ => taken(some),
+                    Replied = reply => answered(some, ItemReceipt.Read(reply, some)),
                 })
         );
     }
@@ -153,7 +166,7 @@ internal sealed class Transfer(
         }
         else if (detoured.Detour!.IsConfirmed)
         {
-            Confirm(detoured, reply);
+            Confirm(detoured, reply with { Body = detoured.Detour.WriteReceipt() });
         }
 
         AdvancedAt = clock.Now;

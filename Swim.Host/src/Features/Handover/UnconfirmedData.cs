@@ -9,6 +9,15 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     private const int MaxOfferedItems = 64;
     private const int MaxOfferedBytes = 256 << 10;
 
+    // So many bytes of the newest items are sent without asking, because the successor is likely to lack them.
+    private const int MaxUnaskedBytes = 64 << 10;
+
+    // The notice of such a short content would save less than it costs.
+    private const int MaxUnaskedLength = 32;
+
+    // The items for which a successor had no room (R17.10).
+    private readonly HashSet<SharedItem<NodeIdentity>> _dropped = new(ReferenceEqualityComparer.Instance);
+
     // The items that a successor has, although its transfer is not complete. The log does not name them.
     private readonly HashSet<SharedItem<NodeIdentity>> _placed = new(ReferenceEqualityComparer.Instance);
     private SharedData<NodeIdentity>? _confirmed;
@@ -24,6 +33,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     {
         _confirmed = data;
         _placed.Clear();
+        _dropped.Clear();
     }
 
     /// <summary>Takes items from a member that stays. They are handed back only together with other data, which does no harm.</summary>
@@ -67,8 +77,16 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
             _placed.UnionWith(ItemsOf(data).Except(items, _placed.Comparer));
 
             // Equal sums do not show that the receiver has the content of an event.
-            transfer.AddItems(items.Union(_confirmed is null ? data.SpreadingEvents : []), _placed.UnionWith);
-            transfer.AddAges(lifetimes, status.Role == HandoverRole.Joining ? ItemsOf(data) : items);
+            var wanted = LoadNewest(
+                transfer,
+                data,
+                items.Union(_confirmed is null ? data.SpreadingEvents : [])
+            );
+            transfer.AddLater(() =>
+            {
+                transfer.AddItems(wanted, NoteAnswer);
+                transfer.AddAges(lifetimes, status.Role == HandoverRole.Joining ? ItemsOf(data) : items);
+            });
         }
     }
 
@@ -76,7 +94,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     public void LoadAll(Transfer transfer, SharedData<NodeIdentity> data)
     {
         LoadBroadcasts(transfer, data);
-        transfer.AddItems(ItemsOf(data), _placed.UnionWith);
+        transfer.AddItems(ItemsOf(data), NoteAnswer);
     }
 
     /// <summary>Returns the newest items that no earlier call has seen.</summary>
@@ -102,7 +120,18 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     public string? Describe()
     {
         var data = member.Snapshot.Data;
-        var items = ItemsOf(data)
+        return Describe(ItemsOf(data), BroadcastsOf(data).Count());
+    }
+
+    /// <summary>Says for what no successor had room; null if there is nothing.</summary>
+    public string? DescribeDropped() =>
+        Describe(_dropped, broadcasts: 0) is { } text
+            ? $"{text}; the shared state of the successor has no room for them"
+            : null;
+
+    private string? Describe(IEnumerable<SharedItem<NodeIdentity>> candidates, int broadcasts)
+    {
+        var items = candidates
             .Where(item => !_placed.Contains(item))
             .OrderByDescending(item => item.Version)
             .ToList();
@@ -111,11 +140,43 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
             ", ",
             items.Take(MaxNamed).Select(item => $"'{PrintableText.Of(item.Key)}'")
         );
-        var counts =
-            $"values: {values}, events: {items.Count - values}, custom broadcasts: {BroadcastsOf(data).Count()}";
+        var counts = $"values: {values}, events: {items.Count - values}, custom broadcasts: {broadcasts}";
         return items.Count > 0 ? $"{counts}; the newest are {newest}"
-            : BroadcastsOf(data).Any() ? counts
+            : broadcasts > 0 ? counts
             : null;
+    }
+
+    /// <summary>
+    /// R16.12: adds the newest items, and the notices of the others, because a range that differs has mostly items that the successor has.
+    /// Returns the list that gets the items whose contents the successor wants.
+    /// </summary>
+    private List<SharedItem<NodeIdentity>> LoadNewest(
+        Transfer transfer,
+        SharedData<NodeIdentity> data,
+        IEnumerable<SharedItem<NodeIdentity>> items
+    )
+    {
+        List<SharedItem<NodeIdentity>> wanted = [];
+        var bytes = 0L;
+        var byWhole = transfer
+            .InOrder(items)
+            .ToLookup(item => item.Length <= MaxUnaskedLength || (bytes += item.Length) <= MaxUnaskedBytes);
+        transfer.AddItems(byWhole[true], NoteAnswer);
+        transfer.AddItems(
+            byWhole[false].Select(item => item.Notice),
+            (notices, lacking) =>
+            {
+                wanted.AddRange(lacking.Select(data.Find)!);
+                _placed.UnionWith(notices.Except(lacking).Select(data.Find)!);
+            }
+        );
+        return wanted;
+    }
+
+    private void NoteAnswer(SharedItem<NodeIdentity>[] sent, SharedItem<NodeIdentity>[] lacking)
+    {
+        _placed.UnionWith(sent.Except(lacking, _placed.Comparer));
+        _dropped.UnionWith(lacking);
     }
 
     private void LoadBroadcasts(Transfer transfer, SharedData<NodeIdentity> data)

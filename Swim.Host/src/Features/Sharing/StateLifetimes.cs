@@ -33,11 +33,11 @@ internal sealed class StateLifetimes(HostedMember member) : Feature, ILifetimes
         try
         {
             // Also if the key is unknown: its value may be on its way.
-            member.Writes.SetState(key, default, Removed);
+            member.Writes.RemoveState(key, Removed);
         }
         catch (SwimException refusal) when (refusal.Error == SwimError.NoRoom)
         {
-            // Only a key that is not there needs room.
+            // Only an unknown key is refused, and only while removals alone take twice the room (R17.10).
         }
     }
 

@@ -98,7 +98,7 @@ module StepText =
         | StreamFailed peer -> $"no stream leads to {peer}"
         | Share(kind, name, content) -> $"asked to share {kind} '{name}' of {content.Length} bytes"
         | ChangeState(StateChange.Fetch, item) -> $"asked to fetch the shared state of {item.Owner}"
-        | ChangeState((StateChange.SayAt | StateChange.SayEvent), item) ->
+        | ChangeState((StateChange.SayAt | StateChange.SayPastLimit | StateChange.SayEvent), item) ->
             $"asked to share {item.Kind} '{item.Key}' of {item.Length} bytes"
         | ChangeState(StateChange.RestateEvent, item) -> $"asked to pass on the event '{item.Key}'"
         | ChangeState(StateChange.RestateMetadata, item) -> $"asked to take the metadata of {item.Owner}"

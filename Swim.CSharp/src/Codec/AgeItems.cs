@@ -1,0 +1,69 @@
+using System.Buffers.Binary;
+using Swim.Core;
+
+namespace Swim;
+
+/// <summary>
+/// R17.11: converts between the age that an item has in memory and the item that follows it in a packet. That item has the form of an answer
+/// with version 0, which no event has, so a member of an earlier release ignores it.
+/// </summary>
+internal static class AgeItems
+{
+    /// <summary>Adds an item for each age, with its present value.</summary>
+    public static SharedItem<TIdentity>[] Expand<TIdentity>(
+        ReadOnlySpan<SharedItem<TIdentity>> items,
+        HostView host
+    )
+    {
+        var expanded = new List<SharedItem<TIdentity>>(items.Length);
+
+        foreach (var item in items)
+        {
+            expanded.Add(item);
+
+            if (item.CarriesAge)
+            {
+                var age = new byte[EventAgeModule.Size];
+                BinaryPrimitives.WriteUInt32LittleEndian(
+                    age,
+                    uint.CreateSaturating(item.Age!.At(host.Uptime()))
+                );
+                expanded.Add(new(SharedItemKind.Answer, EventAgeModule.Key, item.Owner, 0, age.Length, age));
+            }
+        }
+
+        return [.. expanded];
+    }
+
+    /// <summary>Gives each item of a packet the age that follows it. An event without one counts as new.</summary>
+    public static IEnumerable<SharedItem<TIdentity>> Fold<TIdentity>(
+        List<SharedItem<TIdentity>> items,
+        HostView host
+    )
+    {
+        for (var index = 0; index < items.Count; index++)
+        {
+            var item = items[index];
+
+            if (index + 1 < items.Count && IsAgeOf(item, items[index + 1]))
+            {
+                item = item.WithAge(
+                    host.AgeOf(BinaryPrimitives.ReadUInt32LittleEndian(items[++index].Content.Span))
+                );
+            }
+            else if (item.Kind == SharedItemKind.Event)
+            {
+                item = item.WithAge(new(host.Uptime(), 0, AgeCarriage.Omitted));
+            }
+
+            yield return item;
+        }
+    }
+
+    /// <summary>The owners must be equal, because the core counts the size of an age by the owner of its item (R18.4).</summary>
+    private static bool IsAgeOf<TIdentity>(SharedItem<TIdentity> item, SharedItem<TIdentity> next) =>
+        item.Kind is SharedItemKind.Event or SharedItemKind.Answer
+        && next
+            is { Kind: SharedItemKind.Answer, Key: EventAgeModule.Key, Content.Length: EventAgeModule.Size }
+        && EqualityComparer<TIdentity>.Default.Equals(item.Owner, next.Owner);
+}

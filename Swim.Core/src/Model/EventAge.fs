@@ -1,0 +1,46 @@
+namespace Swim.Core
+
+open System
+
+/// R17.11: whether a packet has the age of an event.
+type internal AgeCarriage =
+    /// It has the age. An event that fits into a datagram only without it travels as a notice.
+    | Required = 0uy
+    /// It has the age if there is room, because no stream may bring the content of a notice.
+    | Optional = 1uy
+    /// It has no age, like each packet of an earlier release.
+    | Omitted = 2uy
+
+/// R17.11: how old an event was when it reached this member, and when that was. Clocks differ, so only durations travel. The step has no
+/// clock, so the codec of a host makes this value when it reads an event, and adds the time since then when it writes one.
+[<Sealed; AllowNullLiteral>]
+type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage) =
+
+    /// For how many milliseconds this member had been running when the event arrived, or when it published the event itself.
+    member _.ArrivedAt: int64 = arrivedAt
+
+    /// The milliseconds from the publication until then.
+    member _.AtArrival: int64 = atArrival
+
+    member _.Carriage: AgeCarriage = carriage
+
+    /// Whether the event was published before this member started.
+    member _.PrecedesStart: bool = atArrival > arrivedAt
+
+    /// The age in milliseconds when the member has been running for so many.
+    member _.At(uptime: int64) : int64 = atArrival + max 0L (uptime - arrivedAt)
+
+    /// What remains at the arrival of a time that counts from the publication.
+    member _.Remaining(whole: TimeSpan) : TimeSpan =
+        max TimeSpan.Zero (whole - TimeSpan.FromMilliseconds atArrival)
+
+[<RequireQualifiedAccess>]
+module internal EventAge =
+
+    /// In a packet, the age follows its event in the form of an answer with this key, which members of earlier releases ignore.
+    [<Literal>]
+    let Key = "swim:age"
+
+    /// The bytes of the content of that answer.
+    [<Literal>]
+    let Size = 4

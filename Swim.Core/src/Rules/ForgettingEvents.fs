@@ -1,0 +1,53 @@
+namespace Swim.Core
+
+open System
+open Swim
+
+/// How a member forgets an event, so that it takes no room and is still not told twice (R17.2).
+[<RequireQualifiedAccess>]
+module internal ForgettingEvents =
+
+    /// R17.2: whether an event was forgotten, or is older than one of the same member that was.
+    let wasForgotten (step: StepContext<'Id>) (event: SharedItem<'Id>) : bool =
+        let items = step.State.Shared.Items
+        let trace = ItemTable.trace event
+        let position = ItemTable.find step.Identities trace items
+        position >= 0 && not (ItemTable.isNewer step.Identities items[position] trace)
+
+    /// R17.2: removes what is at a position of the table, and leaves a trace of it if it is the latest of its member.
+    let private bury (step: StepContext<'Id>) (position: int) : unit =
+        let shared = step.State.Shared
+        let trace = ItemTable.trace shared.Items[position]
+        let items = ItemTable.remove step.Identities step.Owner position shared.Items
+        let known = ItemTable.find step.Identities trace items
+
+        if known < 0 || ItemTable.isNewer step.Identities items[known] trace then
+            let row = { Item = trace; IsSpent = true }
+            step.SetShared { shared with Items = ItemTable.put step.Identities step.Owner known row items }
+            step.Schedule(ForgetEvent(trace.Owner, trace.Version), step.Rules.Config.RemoveDownAfter)
+        else
+            step.SetShared { shared with Items = items }
+
+    /// R17.2: an event is not fresh any more: it is remembered for as long again, and then as the latest of its member, so
+    /// that it is not told twice.
+    let forget (step: StepContext<'Id>) (owner: 'Id) (version: uint64) : unit =
+        let event = SharedItem(SharedItemKind.Event, "", owner, version, 0, ReadOnlyMemory.Empty)
+        Answering.release step event
+        let shared = step.State.Shared
+        let position = ItemTable.find step.Identities event shared.Items
+
+        if position < 0 then
+            let trace = ItemTable.find step.Identities (ItemTable.trace event) shared.Items
+
+            // The trace of a later event has a timer of its own.
+            if trace >= 0 && shared.Items[trace].Version = version then
+                let items = ItemTable.remove step.Identities step.Owner trace shared.Items
+                step.SetShared { shared with Items = items }
+        elif shared.Items.Rows[position].IsSpent then
+            bury step position
+        else
+            let spent = { Item = shared.Items[position].Notice; IsSpent = true }
+            let items = ItemTable.put step.Identities step.Owner position spent shared.Items
+            step.SetShared { shared with Items = items }
+            ItemQueue.withdraw step event
+            step.Schedule(ForgetEvent(owner, version), SharedKnowledge.Freshness)

@@ -1,0 +1,66 @@
+/// R17.11: the age of an event.
+module Swim.Core.Tests.EventAgeRules
+
+open System
+open Expecto
+open Swim
+open Swim.Core
+open Swim.Core.Tests.SharingRules
+
+/// An event that arrives with this age, in seconds, at a member that has been running for 20 seconds.
+let private aged (seconds: int) (length: int) =
+    SharedItem(SharedItemKind.Event, "restart", Given.peer 3, 7UL, length, Given.payload length)
+        .WithAge(EventAge(20_000L, int64 seconds * 1000L, AgeCarriage.Required))
+
+let private receive (core: CheckedMember) (event: SharedItem<TestId>) =
+    let packet = Given.packet (Given.peer 2) 0us core.Identity Message.items [] []
+    core.Step(PacketReceived { packet with Extras = PacketExtras.Of(null, ArraySegment [| event |]) })
+
+let private adopt (core: CheckedMember) (event: SharedItem<TestId>) =
+    core.Step(ChangeState(StateChange.RestateEvent, event))
+
+/// The items of each packet that the next round of gossip sends.
+let private gossiped (core: CheckedMember) =
+    core.FireAll _.IsPeriodicGossip
+    |> List.choose (function
+        | Send packet when packet.Items.Count > 0 -> Some(List.ofSeq packet.Items)
+        | _ -> None)
+
+let tests =
+    testList
+        "R17.11 The age of an event"
+        [
+            for way, take in [ "by gossip", receive; "in a handover", adopt ] do
+                testCase
+                    $"R17.11 an event that comes {way} is told only to an older member, and passed on by any"
+                <| fun () ->
+                    for age, told in [ 20, 1; 21, 0 ] do
+                        let one, _ = pair ()
+                        Expect.hasLength (delivered (take one (aged age 1))) told $"at the age of {age} s"
+                        let passed = gossiped one |> List.concat |> List.map _.Age.At(25_000L)
+                        Expect.equal passed [ int64 (age + 5) * 1000L ] "with the time that it was held"
+
+                testCase $"R17.11 an event that comes {way} is fresh for the rest of its minute"
+                <| fun () ->
+                    for age, fresh in [ 45, 15.0; 90, 0.0 ] do
+                        let one, _ = pair ()
+                        let timer = Schedule(ForgetEvent(Given.peer 3, 7UL), TimeSpan.FromSeconds fresh)
+                        Expect.contains (take one (aged age 1)) timer $"at the age of {age} s"
+
+            testCase
+                "R17.11 the longest event of a datagram becomes a notice, or without streams leaves its age out"
+            <| fun () ->
+                let sent (event: SharedItem<TestId>) =
+                    let one, _ = pair ()
+                    adopt one event |> ignore
+                    gossiped one |> List.concat |> List.exactlyOne
+
+                let longest =
+                    [ 1000..1400 ]
+                    |> List.findBack (fun length -> not (sent ((aged 1 length).WithAge null)).IsNotice)
+
+                let required = sent (aged 1 longest)
+                Expect.equal (required.IsNotice, required.CarriesAge) (true, true) "with streams"
+                let optional = sent ((aged 1 longest).WithAge(EventAge(0L, 0L, AgeCarriage.Optional)))
+                Expect.equal (optional.IsNotice, optional.CarriesAge) (false, false) "without streams"
+        ]
