@@ -41,10 +41,6 @@ internal static class Exemptions
         "docs/sharing.md",
         "It takes itself for the only instance, so what it writes ends with it, without a warning."
     );
-    public static readonly Exemption WritesByClock = new(
-        "docs/sharing.md",
-        "A write can lose to an earlier write that its member has not received yet."
-    );
 
     // Leases
     public static readonly Exemption LongPartition = new(

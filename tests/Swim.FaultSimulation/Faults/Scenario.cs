@@ -192,6 +192,16 @@ internal sealed record Scenario(
         );
     }
 
+    /// <summary>The same scenario, in which one clock is far ahead for some seconds and is then corrected, before the first other fault.</summary>
+    public Scenario WithClockFarAhead()
+    {
+        var random = new Random(RandomSeed);
+        var kind = MachineFaults.ClockFarAhead;
+        var at = Faults[0].At * random.NextDouble();
+        var ahead = new Fault(Faults.Count + 1, kind, at, random.Draw(kind.Durations), random.Next());
+        return this with { Faults = [ahead, .. Faults] };
+    }
+
     /// <summary>The same scenario with only the faults of these numbers.</summary>
     public Scenario With(IEnumerable<int> numbers) =>
         this with

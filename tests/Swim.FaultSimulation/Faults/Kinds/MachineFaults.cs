@@ -50,6 +50,14 @@ internal static class MachineFaults
         FailNames
     );
 
+    /// <summary>Only <see cref="Scenario.WithClockFarAhead"/> has it.</summary>
+    public static readonly FaultKind ClockFarAhead = new(
+        "clock that is 300 days ahead",
+        Harm.WrongClock | Harm.WrongDay,
+        [3, 10, 20],
+        fault => MoveClock(fault, fault.Hit().Machine, TimeSpan.FromDays(300))
+    );
+
     public static readonly FaultKind[] All =
     [
         StarvedPool,
@@ -100,6 +108,11 @@ internal static class MachineFaults
         var error = TimeSpan.FromSeconds(fault.Random.Draw([3, 60, 100_000]) * fault.Random.Draw([-1, 1]));
         fault.Tell($"it is off by {error.TotalSeconds} s");
         fault.Harm |= error.Duration().TotalHours > 1 ? Harm.WrongDay : Harm.None;
+        MoveClock(fault, machine, error);
+    }
+
+    private static void MoveClock(InjectedFault fault, VirtualMachine machine, TimeSpan error)
+    {
         machine.ClockError += error;
         fault.AtEnd(() => machine.ClockError -= error);
     }

@@ -3,24 +3,24 @@ namespace Swim.Host.Tests.Simulated.Sharing;
 /// <summary>The guarantee of the shared state in the fault simulation. A write may be lost only by what has happened to the members that had it.</summary>
 public sealed class StateSimulationTests
 {
-    private static readonly Simulator Lifecycle = new(run => new StateWorkload(run))
+    private static readonly Simulator Lifecycle = new(WithoutBulk)
     {
-        Scenarios = Scenario.OfLifecycle,
+        Scenarios = randomSeed => Vary(Scenario.OfLifecycle(randomSeed)),
     };
 
-    private static readonly Simulator Faulty = new(run => new StateWorkload(run))
+    private static readonly Simulator Faulty = new(WithoutBulk)
     {
-        Scenarios = randomSeed => Scenario.Of(randomSeed) with { AwaitsReadiness = true },
+        Scenarios = randomSeed => Vary(Scenario.Of(randomSeed)) with { AwaitsReadiness = true },
     };
 
     private static readonly Simulator Disturbed = new(WithBulk)
     {
-        Scenarios = randomSeed => Scenario.OfDisturbance(randomSeed) with { IsPatient = true },
+        Scenarios = randomSeed => Vary(Scenario.OfDisturbance(randomSeed)) with { IsPatient = true },
     };
 
     private static readonly Simulator Overlapping = new(WithBulk)
     {
-        Scenarios = Scenario.OfOverlappingFaults,
+        Scenarios = randomSeed => Vary(Scenario.OfOverlappingFaults(randomSeed)),
     };
 
     [Fact]
@@ -44,7 +44,14 @@ public sealed class StateSimulationTests
     public void R17_8_overlapping_faults_lose_only_what_crashed_members_had_or_the_log_names() =>
         Overlapping.Play(1, 30);
 
+    private static Scenario Vary(Scenario scenario) =>
+        scenario.RandomSeed % 3 == 0 ? scenario.WithClockFarAhead() : scenario;
+
+    /// <summary>Every fourth run has so little room that its state fills.</summary>
+    private static StateWorkload WithoutBulk(FaultRun run) =>
+        new(run) { Room = run.Scenario.RandomSeed % 4 == 2 ? 32 : null };
+
     /// <summary>Every second run has 6 MiB of state, which takes 26 seconds on the slowest link.</summary>
     private static StateWorkload WithBulk(FaultRun run) =>
-        new(run) { BulkValues = run.Scenario.RandomSeed % 2 * 96 };
+        run.Scenario.RandomSeed % 2 == 1 ? new(run) { BulkValues = 96 } : WithoutBulk(run);
 }

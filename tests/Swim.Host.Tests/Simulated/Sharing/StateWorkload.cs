@@ -27,11 +27,13 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
     private static readonly int[] Warnings = [32, 64, 65];
 
     private readonly WriteHistory _history = new(run);
-    private readonly List<Publication> _events = [];
+    private readonly EventHistory _events = new(run);
     private readonly Dictionary<VirtualProcess, string> _tags = [];
-    private readonly Dictionary<NodeIdentity, double> _leftAt = [];
     private readonly List<ReadinessChecker> _joins = [];
+    private readonly List<SimulatedWatcher> _watchers = [];
     private int _count;
+    private int _ownStates;
+    private int _refusals;
 
     public override double Pace => 1;
 
@@ -40,11 +42,18 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
             new("keys of shared state", _history.Keys.Count, LeastMean: 15),
             new("checked joins", _joins.Count(join => join.HasChecked), LeastMean: 1),
             new("writes", _history.All.Count(), LeastMean: 15),
+            new("watchers", _watchers.Count(one => one.Process.IsRunning), LeastMean: 1),
+            new("refusals for lack of room", _refusals, LeastMean: 0),
             new("writes that may be lost", _history.All.Count(_history.Holders.MayBeLost), LeastMean: 0),
         ];
 
     /// <summary>How many values of 64 KiB the first instance writes, so that a slow link needs many seconds for the state.</summary>
     public int BulkValues { get; init; }
+
+    /// <summary>For how many keys the members have room; null for the product's limit, which no run reaches.</summary>
+    public int? Room { get; init; }
+
+    public override void Prepare(VirtualMachine machine) => Cluster.Room = Room;
 
     public override void Started(VirtualProcess process)
     {
@@ -56,6 +65,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
             );
 
         _history.Holders.Follow(process);
+        _events.Follow(process);
         _joins.Add(new ReadinessChecker(Run, process, _joins));
 
         // This is the moment at which WaitWhileJoiningAsync returns.
@@ -97,6 +107,13 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
             Use(Random.Draw(Fleet.Running));
         }
 
+        Watch();
+
+        if (Random.Next(4) == 0 && Fleet.Serving is [_, _, ..] racers)
+        {
+            Race(racers);
+        }
+
         if (Fleet.Serving.FindAll(one => one.IsReady) is [_, ..] readers && _history.Keys is [_, ..] keys)
         {
             _history.Check(Random.Draw(readers), Random.Draw(keys));
@@ -109,7 +126,8 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
         _history.IsSettled = true;
         Assert.NotEmpty(_history.Keys);
         Fleet.Running.ForEach(_history.CheckAll);
-        _events.ForEach(CheckEvent);
+        _events.CheckAll();
+        _watchers.FindAll(one => one.Process.IsRunning).ForEach(one => one.Check());
 
         foreach (var (owner, tag) in _tags.Where(pair => pair.Key.IsRunning))
         {
@@ -147,12 +165,12 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
     {
         if (occurred.Kind == SwimEventKind.Defunct)
         {
-            _leftAt[process.Identity] = Now;
+            _events.LeftAt[process.Identity] = Now;
         }
 
         if (
             occurred is { Kind: SwimEventKind.MemberDown, After.HasLeft: false }
-            && _leftAt.TryGetValue(occurred.Identity, out var leftAt)
+            && _events.LeftAt.TryGetValue(occurred.Identity, out var leftAt)
         )
         {
             Require(
@@ -209,17 +227,74 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
                 var known = Random.Draw([key, .. _history.Keys]);
                 Write(process, known, null, 0, () => process.Parts.Lifetimes.Remove(known));
                 break;
+            case 6 when Random.Next(2) == 0:
+                var own = $"{SharedItem.ReservedPrefix}own {_count}";
+                process.Machine.Do(() => member.Life.WhenWritable(() => SetOwnState(member, own)));
+                break;
             case 6:
                 _tags[process] = $"{_count}".PadRight(Math.Min(bytes.Length, 30_000));
                 process.Machine.Tag(("tag", _tags[process]));
                 break;
             default:
-                var readers = Fleet
-                    .Serving.Where(one => one.IsReady)
-                    .ToDictionary(one => one, one => one.Identity);
-                process.Machine.Do(() => member.Writes.Publish($"event {_count}", bytes));
-                _events.Add(new($"event {_count}", bytes.Length, process, Now, readers));
+                var name = $"event {_count}";
+                process.Machine.Do(() => Publish(process, name, bytes));
                 break;
+        }
+    }
+
+    /// <summary>Watchers begin at any time. Every third one stalls until the end, and the others read a little now and then.</summary>
+    private void Watch()
+    {
+        if (Random.Next(4) == 0 && Fleet.Serving is [_, ..] members)
+        {
+            var (text, isPrefix) = Random.Draw([
+                ("", true),
+                ("", true),
+                ("shared ", true),
+                ("shared 1", false),
+            ]);
+            _watchers.Add(new(Random.Draw(members), text, isPrefix));
+        }
+
+        foreach (var watcher in _watchers.Where((one, index) => index % 3 > 0 && one.Process.IsAvailable))
+        {
+            watcher.Read(Random.Draw([0, 0, 1, 10]));
+        }
+    }
+
+    /// <summary>R17.10: Swim's own states do not need the application's room, so this throws nothing.</summary>
+    private void SetOwnState(HostedMember member, string key)
+    {
+        if (Room is not null && _ownStates++ < Room / 2 && !member.Snapshot.HasLeft)
+        {
+            member.Instance.SetState(key, new byte[1], member.Runtime);
+        }
+    }
+
+    /// <summary>Two members write one key so close together that the second has not seen the first write. So only their clocks order the writes.</summary>
+    private void Race(List<VirtualProcess> racers)
+    {
+        var key = $"race {++_count}";
+
+        foreach (var delay in new[] { 0, 0.0001 })
+        {
+            var racer = Random.Draw(racers);
+            byte[] bytes = [(byte)++_count];
+            Cluster.After(delay, Set);
+
+            void Set()
+            {
+                if (racer.IsServing)
+                {
+                    Write(
+                        racer,
+                        key,
+                        bytes,
+                        double.PositiveInfinity,
+                        () => racer.Member.Writes.SetState(key, bytes)
+                    );
+                }
+            }
         }
     }
 
@@ -230,43 +305,44 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
 
         void Record()
         {
-            if (!process.Member.Snapshot.HasLeft || process.Member.Life.Now.IsFinishing)
+            if (
+                (!process.Member.Snapshot.HasLeft || process.Member.Life.Now.IsFinishing)
+                && (_history.Keys.Contains(key) || FitsTogether(_history.Keys.Count))
+            )
             {
-                _history.Record(process, key, value, lifetime, write);
+                var snapshot = process.Member.Snapshot;
+                var addsKey =
+                    value is not null
+                    && snapshot.Data.Find(new(SharedItemKind.State, key, default, 0, 0, default)) is null;
+                TryAdd(
+                    () => _history.Record(process, key, value, lifetime, write),
+                    mayBeRefused: addsKey && snapshot.StateCount >= Room
+                );
             }
         }
     }
 
-    private void CheckEvent(Publication published)
+    private void Publish(VirtualProcess process, string name, byte[] payload)
     {
-        foreach (var (reader, identity) in published.Readers)
+        if (FitsTogether(_events.MostStored + 1))
         {
-            var lengths = reader
-                .Published.Where(one => one.Name == published.Name)
-                .Select(one => one.Payload.Length)
-                .ToList();
-            var hasStayed =
-                _leftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
-            var hadFault = Timeline.Has(
-                WriteHistory.Faults,
-                published.At - 40,
-                published.At + WriteHistory.SpreadSeconds
-            );
-
-            Assert.True(
-                lengths.SequenceEqual([published.Length])
-                    || (lengths is [] && (!hasStayed || Run.Excuses(Exemptions.EventsInFaults, hadFault))),
-                $"Lost event: {reader} got '{published.Name}' of {published.Length} bytes {lengths.Count} times, which {published.Publisher} published at {published.At:0.000} s"
-            );
+            TryAdd(() => _events.Publish(process, name, payload), mayBeRefused: _events.MostStored >= Room);
         }
     }
 
-    /// <param name="Readers">The members that were ready at that time, with their identities.</param>
-    private sealed record Publication(
-        string Name,
-        int Length,
-        VirtualProcess Publisher,
-        double At,
-        Dictionary<VirtualProcess, NodeIdentity> Readers
-    );
+    /// <summary>The guarantee holds while all members together add at most twice the room. <see cref="FullStateTests"/> go beyond that.</summary>
+    private bool FitsTogether(int count) => Room is null || count < 2 * Room;
+
+    /// <summary>R17.10: only the application's new keys and events are refused, and only by a member that is full.</summary>
+    private void TryAdd(Action add, bool mayBeRefused)
+    {
+        try
+        {
+            add();
+        }
+        catch (SwimException refusal) when (refusal.Error == SwimError.NoRoom && mayBeRefused)
+        {
+            _refusals++;
+        }
+    }
 }

@@ -15,6 +15,9 @@ internal sealed record Write(
     /// <summary>The item as its writer has stored it. It only serves to recognize the write, and never to order it.</summary>
     public required SharedItem<NodeIdentity> Item { get; init; }
 
+    /// <summary>The time of the write by the clock of its writer, which may be wrong.</summary>
+    public double ClockTime { get; } = At + Writer.Machine.ClockError.TotalSeconds;
+
     public override string ToString() =>
         $"the {(Value is null ? "removal" : $"write of {Value.Length} bytes")} of '{Key}' by {Writer} at {At:0.000} s";
 }
@@ -29,8 +32,8 @@ internal sealed class WriteHistory(FaultRun run)
     /// <summary>By then a sync has repaired what gossip has missed.</summary>
     public const double SpreadSeconds = 15;
 
-    // The clocks of the fleet differ by up to this much.
-    private const double SkewSeconds = 1;
+    // Writes of one key within one microsecond count on from each other.
+    private const double ClockResolution = 0.001;
 
     // A stop with its last requests, and the detection of a crash just before it, fit into this time.
     private const double AftermathSeconds = 40;
@@ -90,7 +93,7 @@ internal sealed class WriteHistory(FaultRun run)
         )
         {
             Assert.True(
-                IsExcused(write, held),
+                IsExcused(write),
                 $"{(Holders.Survives(write) ? "Late" : "Lost")} write: {reader} has {held?.ToString() ?? "nothing"} in place of {write}"
             );
         }
@@ -99,11 +102,17 @@ internal sealed class WriteHistory(FaultRun run)
     private static SharedItem<NodeIdentity>? ItemAt(VirtualProcess process, string key) =>
         process.Member.Snapshot.Data.Find(new(SharedItemKind.State, key, default, 0, 0, default));
 
-    private static bool IsLater(Write write, Write other) =>
-        write.At > other.At + SkewSeconds || HasSeen(write, other);
-
     private static bool HasSeen(Write write, Write other) =>
         write.Replaced is { } replaced && (ReferenceEquals(replaced, other) || HasSeen(replaced, other));
+
+    /// <summary>Whether a write must replace another. Only the clocks that have written this key can keep a later write from doing so.</summary>
+    private bool IsLater(Write write, Write other) =>
+        HasSeen(write, other)
+        || (
+            write.At > other.At
+            && _writes[write.Key]
+                .TrueForAll(one => one.At > other.At || one.ClockTime + ClockResolution < write.ClockTime)
+        );
 
     /// <summary>The writes for which a member's item can stand. A removal names no writer, so it can stand for several.</summary>
     private IEnumerable<Write> Candidates(VirtualProcess process, string key) =>
@@ -129,15 +138,9 @@ internal sealed class WriteHistory(FaultRun run)
     private bool IsDelayed(double since) => run.Timeline.Has(Faults, since - AftermathSeconds, Now);
 
     /// <summary>A write that still exists may be late during faults. One that no longer exists is judged by the ends of the members that had it.</summary>
-    private bool IsExcused(Write write, Write? held) =>
-        run.Excuses(
-            Exemptions.WritesByClock,
-            held is not null && !HasSeen(write, held) && run.Timeline.Has(Harm.WrongClock, 0, write.At)
-        )
-        || (
-            Holders.Survives(write)
-                ? !IsSettled && IsDelayed(Now)
-                : run.Excuses(Exemptions.UnconfirmedData, Holders.MayBeLost(write))
-                    || run.Excuses(Exemptions.SeedsLookClosed, WasBehindFirewall(write.Writer))
-        );
+    private bool IsExcused(Write write) =>
+        Holders.Survives(write)
+            ? !IsSettled && IsDelayed(Now)
+            : run.Excuses(Exemptions.UnconfirmedData, Holders.MayBeLost(write))
+                || run.Excuses(Exemptions.SeedsLookClosed, WasBehindFirewall(write.Writer));
 }

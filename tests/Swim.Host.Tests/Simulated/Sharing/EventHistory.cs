@@ -1,0 +1,100 @@
+namespace Swim.Host.Tests.Simulated.Sharing;
+
+/// <summary>All events of a run. Each must reach the members that were ready once, and no member that is younger than the event.</summary>
+internal sealed class EventHistory(FaultRun run)
+{
+    // An age does not count the time in which its packet is under way, which is at most this on a healthy network.
+    private const double TransitSeconds = 0.1;
+
+    private const Harm DelaysPackets = Harm.Silence | Harm.BrokenTcp | Harm.SlowLink | Harm.LongPacketsLost;
+
+    private readonly Dictionary<string, Publication> _events = [];
+
+    /// <summary>When each identity has left.</summary>
+    public Dictionary<NodeIdentity, double> LeftAt { get; } = [];
+
+    private double Now => run.Cluster.Seconds;
+
+    /// <summary>No member stores more events now. It keeps each for two minutes, and then one for each publisher (R17.2).</summary>
+    public int MostStored =>
+        _events.Values.Count(one => one.At > Now - 125)
+        + _events.Values.DistinctBy(one => one.Publisher).Count();
+
+    public void Follow(VirtualProcess process) =>
+        process.Received += item =>
+        {
+            if (item.Kind == SharedItemKind.Event && _events.TryGetValue(item.Key, out var published))
+            {
+                CheckAge(process, published);
+            }
+        };
+
+    /// <summary>Publishes an event at a member, and notes it unless that throws.</summary>
+    public void Publish(VirtualProcess publisher, string name, byte[] payload)
+    {
+        var readers = run
+            .Fleet.Serving.Where(one => one.IsReady)
+            .ToDictionary(one => one, one => one.Identity);
+        publisher.Member.Writes.Publish(name, payload);
+        _events[name] = new(name, payload.Length, publisher, Now, readers);
+    }
+
+    public void CheckAll()
+    {
+        foreach (var published in _events.Values)
+        {
+            CheckReaders(published);
+        }
+    }
+
+    /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
+    private void CheckAge(VirtualProcess reader, Publication published)
+    {
+        var delay = run
+            .Timeline.During(DelaysPackets, published.At, Now)
+            .Sum(fault => Math.Min(fault.RecoveredAt, Now) - Math.Max(fault.From, published.At));
+
+        if (reader.StartedAt > published.At + TransitSeconds + delay)
+        {
+            var failure = $"Old event: {reader} has got {published}";
+            run.Cluster.After(0, () => Assert.Fail(failure));
+        }
+    }
+
+    private void CheckReaders(Publication published)
+    {
+        foreach (var (reader, identity) in published.Readers)
+        {
+            var lengths = reader
+                .Published.Where(one => one.Name == published.Name)
+                .Select(one => one.Payload.Length)
+                .ToList();
+            var hasStayed =
+                LeftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
+            var hadFault = run.Timeline.Has(
+                WriteHistory.Faults,
+                published.At - 40,
+                published.At + WriteHistory.SpreadSeconds
+            );
+
+            Assert.True(
+                lengths.SequenceEqual([published.Length])
+                    || (lengths is [] && (!hasStayed || run.Excuses(Exemptions.EventsInFaults, hadFault))),
+                $"Lost event: {reader} got {published}, {lengths.Count} times"
+            );
+        }
+    }
+
+    /// <param name="Readers">The members that were ready at that time, with their identities.</param>
+    private sealed record Publication(
+        string Name,
+        int Length,
+        VirtualProcess Publisher,
+        double At,
+        Dictionary<VirtualProcess, NodeIdentity> Readers
+    )
+    {
+        public override string ToString() =>
+            $"'{Name}' of {Length} bytes, which {Publisher} published at {At:0.000} s";
+    }
+}
