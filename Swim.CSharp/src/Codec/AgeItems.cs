@@ -47,9 +47,8 @@ internal static class AgeItems
 
             if (index + 1 < items.Count && IsAgeOf(item, items[index + 1]))
             {
-                item = item.WithAge(
-                    host.AgeOf(BinaryPrimitives.ReadUInt32LittleEndian(items[++index].Content.Span))
-                );
+                var age = BinaryPrimitives.ReadUInt32LittleEndian(items[++index].Content.Span);
+                item = item.WithAge(host.AgeOf(age, assumesStreams: true));
             }
             else if (item.Kind == SharedItemKind.Event)
             {

@@ -27,10 +27,8 @@ internal sealed class OwnMetadata(HostedMember member)
     // Whether streams pass; null until one has brought a packet or has failed.
     private bool? _doStreamsPass;
 
-    /// <summary>Whether no stream may lead to the other members. A member that is alone assumes that streams will pass.</summary>
-    public bool LacksStreams =>
-        !member.Options.Streams
-        || !(_doStreamsPass ?? member.Instance.ConnectionState != ConnectionState.Active);
+    /// <summary>Whether a stream has ever brought a packet; null if none has failed either.</summary>
+    public bool? DoStreamsPass => member.Options.Streams ? _doStreamsPass : false;
 
     public ReadOnlyMemory<byte> PublicKey { get; set; }
 
