@@ -19,12 +19,14 @@ let private receive (core: CheckedMember) (event: SharedItem<TestId>) =
 let private adopt (core: CheckedMember) (event: SharedItem<TestId>) =
     core.Step(ChangeState(StateChange.RestateEvent, event))
 
-/// The items of each packet that the next round of gossip sends.
-let private gossiped (core: CheckedMember) =
-    core.FireAll _.IsPeriodicGossip
+/// The items of each packet.
+let private itemsIn (effects: Effect<TestId> list) =
+    effects
     |> List.choose (function
         | Send packet when packet.Items.Count > 0 -> Some(List.ofSeq packet.Items)
         | _ -> None)
+
+let private gossiped (core: CheckedMember) = itemsIn (core.FireAll _.IsPeriodicGossip)
 
 let tests =
     testList
@@ -46,6 +48,31 @@ let tests =
                         let one, _ = pair ()
                         let timer = Schedule(ForgetEvent(Given.peer 3, 7UL), TimeSpan.FromSeconds fresh)
                         Expect.contains (take one (aged age 1)) timer $"at the age of {age} s"
+
+            testCase "R17.11 the short answer to a stranger's sync has an event with its age, or not at all"
+            <| fun () ->
+                let ages =
+                    [
+                        for length in 0..200 do
+                            let one =
+                                Given.heardBy
+                                    Given.me
+                                    (Given.careful Given.refutable)
+                                    [ MemberRecord.alive (Given.peer 2) 0us ]
+
+                            adopt one (aged 1 length) |> ignore
+
+                            let question =
+                                Given.packet (Given.peer 2) 0us one.Identity Message.syncDigest [] []
+
+                            let sums =
+                                PacketExtras.Of(SyncPart.OfSums(Array.create 32 1UL), ArraySegment.Empty)
+
+                            let sent = itemsIn (one.Step(PacketReceived { question with Extras = sums }))
+                            sent |> List.concat |> List.map _.CarriesAge
+                    ]
+
+                Expect.equal (List.distinct ages) [ [ true ]; [] ] "as the event grows"
 
             testCase
                 "R17.11 the longest event of a datagram becomes a notice, or without streams leaves its age out"

@@ -62,6 +62,26 @@ let tests =
             testCase "R16.12 a sync over a stream sends only the contents that are missing"
             <| fun () -> Expect.equal (contentsIn (sync true (lacking 20))) 20 "no content of their ranges"
 
+            testCase "R16.12 a sync does not send the contents of fresh events again"
+            <| fun () ->
+                let one, other = pair ()
+
+                for number in 1..Keys do
+                    let event =
+                        SharedItem(
+                            SharedItemKind.Event,
+                            "deploy",
+                            Given.peer 3,
+                            uint64 number,
+                            Length,
+                            Given.payload Length
+                        )
+
+                    for core in (if number <= 20 then [ other ] else [ one; other ]) do
+                        core.Step(ChangeState(StateChange.RestateEvent, event)) |> ignore
+
+                Expect.equal (contentsIn (sync true (one, other))) 20 "only those that are missing"
+
             testCase "R16.12 a member that has almost nothing gets the contents without asking"
             <| fun () -> Expect.isFalse (hasRequest (sync true (lacking (Keys - 20)))) "no request"
 

@@ -14,9 +14,9 @@ module internal SyncItems =
     [<Literal>]
     let private MaxUnasked = 32
 
-    /// Values that take fewer bytes together are not worth a further round trip.
+    /// Contents that take fewer bytes together are not worth a further round trip.
     [<Literal>]
-    let private SmallState = 65_536L
+    let private SmallTable = 65_536L
 
     /// The item with its content if that is short, and otherwise its notice.
     let withShortContent (item: SharedItem<'Id>) : SharedItem<'Id> =
@@ -24,8 +24,10 @@ module internal SyncItems =
 
     /// R16.12: whether keys and versions are compared before contents travel. Only a stream can bring the contents afterwards.
     let private comparesFirst (step: StepContext<'Id>) (channel: PacketChannel) : bool =
+        let usage = step.State.Shared.Items.Usage
+
         channel = PacketChannel.Stream
-        && step.State.Shared.Items.Usage.Values.Length > SmallState
+        && usage.States.Length + usage.Events.Length > SmallTable
         && RuleEdition.hasIndependentKeys step.State.RuleEdition
 
     /// R16.12: the ranges to tell a member that has these sums. If it has nothing in most of our ranges, it would ask for nearly
@@ -53,12 +55,7 @@ module internal SyncItems =
         (ranges: bool[])
         (item: SharedItem<'Id>)
         : SharedItem<'Id> =
-        if
-            item.Kind = SharedItemKind.State
-            && item.Length > MaxUnasked
-            && ranges.Length > 1
-            && comparesFirst step channel
-        then
+        if item.Length > MaxUnasked && ranges.Length > 1 && comparesFirst step channel then
             item.Notice
         else
             withShortContent item
@@ -98,9 +95,9 @@ module internal SyncPlaces =
 
         covered
 
-/// What fits into one packet of a sync.
+/// What fits into one packet of a sync. A stranger may get less `room` than the `fullRoom` of such a packet (R18.4).
 [<Sealed>]
-type internal SyncPiece<'Id when 'Id: equality>(step: StepContext<'Id>, room: int) =
+type internal SyncPiece<'Id when 'Id: equality>(step: StepContext<'Id>, room: int, fullRoom: int) =
     let mutable left = room
 
     member val Records = ResizeArray<MemberRecord<'Id>>()
@@ -116,7 +113,8 @@ type internal SyncPiece<'Id when 'Id: equality>(step: StepContext<'Id>, room: in
             | ValueSome record -> step.Rules.Sizes.MemberSize &record
             | ValueNone -> 0
 
-        let item = ValueOption.map (Packet.fitting step.Rules room) item
+        // R17.11: an event keeps its age if a later packet can have room for both.
+        let item = ValueOption.map (Packet.fitting step.Rules fullRoom) item
 
         let itemSize =
             match item with

@@ -52,6 +52,20 @@ module internal Syncing =
         - Rules.UpdatesOverhead
         - Packet.ItemsOverhead
 
+    let private newPiece
+        (step: StepContext<'Id>)
+        (destination: 'Id)
+        (message: Message<'Id>)
+        (channel: PacketChannel)
+        (ranges: bool[])
+        : SyncPiece<'Id> =
+        let room = roomForRecords step destination message channel ranges
+
+        let withheld =
+            Sending.mostOf step channel - Sending.mostFor step destination message.Kind channel
+
+        SyncPiece(step, room, room + withheld)
+
     /// The sums of so many ranges of all that we know, ourselves included (R16.1).
     let private ownSums (step: StepContext<'Id>) count : uint64[] =
         let members = Digest.sums count step.State.Members.Digest
@@ -168,9 +182,7 @@ module internal Syncing =
         (first: uint32)
         (suspects: bool)
         : unit =
-        let piece =
-            SyncPiece(step, roomForRecords step destination Message.syncRecords channel ranges)
-
+        let piece = newPiece step destination Message.syncRecords channel ranges
         let members = step.State.Members
         let items = step.State.Shared.Items
 
@@ -304,9 +316,7 @@ module internal Syncing =
         let part = packet.Sync
         correct step source packet.Channel packet.Updates
 
-        let piece =
-            SyncPiece(step, roomForRecords step source Message.syncReply packet.Channel part.Ranges)
-
+        let piece = newPiece step source Message.syncReply packet.Channel part.Ranges
         let told = ToldInSync(step, packet)
         let items = step.State.Shared.Items
 

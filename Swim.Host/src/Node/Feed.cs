@@ -131,13 +131,22 @@ internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
             using var scope = _lock.EnterScope();
             (var missed, _missed) = (_missed, 0);
 
-            while (skipsAllAfterLoss && missed > 0 && _queue.Reader.TryRead(out var skipped))
+            if (skipsAllAfterLoss && missed > 0)
             {
-                _lost?.Invoke(skipped);
+                Empty();
             }
 
             _queue.Reader.TryRead(out var item);
             return (item!, missed);
+        }
+
+        /// <summary>Skips all queued items, and reads something while the writer waits.</summary>
+        public TResult SkipAll<TResult>(Func<TResult> read)
+        {
+            using var scope = _lock.EnterScope();
+            _missed = 0;
+            Empty();
+            return read();
         }
 
         public void Dispose()
@@ -152,6 +161,14 @@ internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
             }
 
             _queue.Writer.TryComplete();
+        }
+
+        private void Empty()
+        {
+            while (_queue.Reader.TryRead(out var skipped))
+            {
+                _lost?.Invoke(skipped);
+            }
         }
     }
 }

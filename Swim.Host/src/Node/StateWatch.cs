@@ -25,9 +25,6 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     // The keys whose changes were lost since the last comparison; null if any key may differ.
     private HashSet<string>? _lost;
 
-    // The state of the last comparison, until the queue has passed it.
-    private SharedData<NodeIdentity>? _compared;
-
     public static bool IsReserved(string key) =>
         key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal);
 
@@ -52,13 +49,16 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
         var watch = create();
         using var reader = watch.Subscribe(changes);
 
-        for (var news = watch.Begin(); ; news = watch.TakeNext(reader))
+        for (var news = watch.CatchUp(reader); ; news = watch.TakeNext(reader))
         {
             foreach (var value in news)
             {
                 stop.ThrowIfCancellationRequested();
                 yield return value;
             }
+
+            // A comparison refers to the whole state of its time, which an idle watch must not keep in memory.
+            news = [];
 
             if (!await reader.WaitAsync(stop).ConfigureAwait(false))
             {
@@ -88,39 +88,22 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     public Feed<SharedItem<NodeIdentity>>.Reader Subscribe(Feed<SharedItem<NodeIdentity>> changes) =>
         changes.Add(text, isPrefix, NoteLost);
 
-    /// <summary>Returns the current values. Call it once, after <see cref="Subscribe"/>.</summary>
-    public IEnumerable<SwimSharedValue> Begin() => CatchUp();
+    /// <summary>Returns all that the reader has missed, which at first are the current values.</summary>
+    public IEnumerable<SwimSharedValue> CatchUp(Feed<SharedItem<NodeIdentity>>.Reader reader)
+    {
+        // No change is queued meanwhile, so the state has all skipped changes, and none that follows is older than the state.
+        var (lost, data) = reader.SkipAll(() => (TakeLostKeys(), Data));
+        return Compare(data, lost);
+    }
 
-    /// <summary>Returns what the next change means for the reader, or all that it has missed. The previous result must have been read to its end.</summary>
+    /// <summary>Returns what the next change means for the reader. The previous result must have been read to its end.</summary>
     public IEnumerable<SwimSharedValue> TakeNext(Feed<SharedItem<NodeIdentity>>.Reader reader)
     {
         var (next, missed) = reader.Take(skipsAllAfterLoss: true);
-
-        if (next is null || missed > 0)
-        {
-            return CatchUp();
-        }
-
-        // The snapshot was ahead of the queue, and the comparison may not have included this key.
-        if (_compared?.Lacks(next) == false)
-        {
-            return Report(next.Key, _compared.Find(next));
-        }
-
-        // Changes come in order, so no later one can be older than the comparison.
-        _compared = null;
-        return Report(next.Key, next);
+        return next is null || missed > 0 ? CatchUp(reader) : Report(next.Key, next);
     }
 
     private SharedData<NodeIdentity> Data => readSnapshot().Data;
-
-    private IEnumerable<SwimSharedValue> CatchUp()
-    {
-        // The keys are taken first, so that the snapshot has their changes.
-        var lost = TakeLostKeys();
-        _compared = Data;
-        return Compare(_compared, lost);
-    }
 
     private void NoteLost(SharedItem<NodeIdentity> state)
     {

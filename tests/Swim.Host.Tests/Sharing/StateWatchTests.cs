@@ -70,15 +70,30 @@ public sealed class StateWatchTests : NodeTests
         await ReadAsync(reader);
 
         await SetAsync(node, "x=1", "y=1", "z=1", "early=1");
-        var early = StateOf(node, "early");
-        await SetAsync(node, "early=2");
         Array.ForEach(["x", "y", "z"], key => changes.Publish(key, StateOf(node, key)));
         Assert.Equal("x=1 y=1 z=1", await ReadAsync(reader, 3));
 
-        changes.Publish("early", early);
         changes.Publish("early", StateOf(node, "early"));
         changes.Complete();
-        Assert.Equal("early=2", await ReadAsync(reader, 2));
+        Assert.Equal("early=1", await ReadAsync(reader, 2));
+    }
+
+    [Fact]
+    public async Task A_reader_gets_no_queued_change_that_is_older_than_the_values_that_it_has_got()
+    {
+        var node = Cluster.Start();
+        var changes = new Feed<SharedItem<NodeIdentity>>(capacity: 2);
+        var watch = new StateWatch("key", isPrefix: false, () => node.Snapshot);
+        using var queue = watch.Subscribe(changes);
+
+        foreach (var write in new[] { "key=1", "key=2" })
+        {
+            await SetAsync(node, write);
+            changes.Publish("key", StateOf(node, "key"));
+        }
+
+        Assert.Equal("2", Assert.Single(watch.CatchUp(queue)).Text);
+        Assert.Empty(watch.TakeNext(queue));
     }
 
     /// <summary>The state of another node stands for one that has forgotten the removal of a key.</summary>

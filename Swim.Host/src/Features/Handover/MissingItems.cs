@@ -6,7 +6,8 @@ internal sealed class MissingItems(HostedMember member)
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _values = [];
     private readonly Dictionary<NodeIdentity, SharedItem<NodeIdentity>> _tags = [];
 
-    public bool HasValues => _values.Count > 0;
+    /// <summary>A member whose table overflows cannot take further values, and its hint says so (R17.10).</summary>
+    public bool HasValues => _values.Count > 0 && !member.Snapshot.DoesStateOverflow;
 
     /// <summary>Tags end with their member.</summary>
     public bool Any => HasValues || _tags.Keys.Any(IsActive);

@@ -15,7 +15,9 @@ internal sealed class EventHistory(FaultRun run)
 
     private double Now => run.Cluster.Seconds;
 
-    /// <summary>No member stores more events now. It keeps each for two minutes, and then one for each publisher (R17.2).</summary>
+    public int Count => _events.Count;
+
+    /// <summary>No member that runs on time stores more events now. It keeps each for two minutes, and then one for each publisher (R17.2).</summary>
     public int MostStored =>
         _events.Values.Count(one => one.At > Now - 125)
         + _events.Values.DistinctBy(one => one.Publisher).Count();

@@ -50,6 +50,20 @@ public sealed class FullStateTests
         _cluster.Within(10, () => !all[0].Hints.Any(hint => hint.Text.Contains("drops further values")));
     }
 
+    [Fact]
+    public void R17_10_a_new_member_does_not_wait_for_values_that_it_has_no_room_for()
+    {
+        var seed = _cluster.Start();
+        Fill(seed, bytes: 9000);
+        _cluster.Room = Room / 4;
+
+        var newcomer = _cluster.Start(null, seed);
+
+        _cluster.Within(5, () => newcomer.Process.IsReady);
+        Assert.Equal(0, newcomer.Logged(TestLog.JoinIncomplete));
+        _cluster.Within(5, () => newcomer.Hints.Any(hint => hint.Text.Contains("drops further values")));
+    }
+
     [Theory]
     [InlineData(100, false)]
     [InlineData(9000, false)]

@@ -17,7 +17,7 @@ internal sealed class SimulatedWatcher
         process.Received += readers.Delivered;
         _watch = new StateWatch(text, isPrefix, () => process.Member.Snapshot);
         _reader = _watch.Subscribe(readers.States);
-        _news = _watch.Begin().GetEnumerator();
+        _news = _watch.CatchUp(_reader).GetEnumerator();
     }
 
     public VirtualProcess Process { get; }

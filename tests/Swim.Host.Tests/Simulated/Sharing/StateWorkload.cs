@@ -326,7 +326,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
     {
         if (FitsTogether(_events.MostStored + 1))
         {
-            TryAdd(() => _events.Publish(process, name, payload), mayBeRefused: _events.MostStored >= Room);
+            TryAdd(() => _events.Publish(process, name, payload), mayBeRefused: _events.Count >= Room);
         }
     }
 

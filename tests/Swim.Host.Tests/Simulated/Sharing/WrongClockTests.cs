@@ -52,6 +52,21 @@ public sealed class WrongClockTests
         Assert.Null(_all[0].Hint(SwimHintKind.VersionAhead));
     }
 
+    [Fact]
+    public void R17_6_a_watch_reports_a_key_whose_version_has_fallen_since_its_removal_was_dropped()
+    {
+        _all[0].Do(() => _all[0].Parts.Lifetimes.Remove("ahead"));
+        var watcher = new SimulatedWatcher(_all[0].Process, "ahead", isPrefix: false);
+        watcher.Read(steps: 1);
+        _cluster.Within(4000, () => _all.All(one => one.Member.Snapshot.StateCount == 0));
+
+        _all[1].SetState("ahead", 3);
+        _cluster.Run(1);
+
+        Assert.Equal([3], ValueAt(_all[0], "ahead"));
+        watcher.Check();
+    }
+
     private static byte[] ValueAt(VirtualMachine machine, string key) =>
         machine.Member.Snapshot.TryGetState(key, out var value) ? value.ToArray() : [];
 }
