@@ -21,6 +21,7 @@ function hostCanSend(state, packet) {
       return hasOnlyOwnRecord(packet, state);
     case "ping": // It tries one path to a member (R16.8, R16.11).
       return packet.n <= MAX_HOST_PING && hasOnlyOwnRecord(packet, state);
+    case "items": // It sends an event once more without its age (R17.11).
     case "syncreply": // It asks for the places that a sync by datagram has skipped (R17.7).
       return packet.ups.length === 0;
     case "turnundead": // After its leave, it tells a member that it holds it Down (R17.9).

@@ -48,7 +48,7 @@ internal static class AgeItems
             if (index + 1 < items.Count && IsAgeOf(item, items[index + 1]))
             {
                 var age = BinaryPrimitives.ReadUInt32LittleEndian(items[++index].Content.Span);
-                item = item.WithAge(host.AgeOf(age, assumesStreams: true));
+                item = item.WithAge(host.AgeOf(age));
             }
             else if (item.Kind == SharedItemKind.Event)
             {

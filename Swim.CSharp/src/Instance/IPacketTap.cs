@@ -12,6 +12,9 @@ internal interface IPacketTap<TIdentity>
     /// <summary>Is called with the digest that an acknowledgement carries (R16.2), before the core gets that packet.</summary>
     void HearsDigest(TIdentity sender, ulong digest);
 
+    /// <summary>Is called with the items of each datagram of gossip, before it is sent.</summary>
+    void Gossips(TIdentity destination, ArraySegment<SharedItem<TIdentity>> items);
+
     /// <summary>Returns true if the host will send this request for contents later.</summary>
     bool TakesRequest(TIdentity destination, ArraySegment<SharedItem<TIdentity>> notices);
 }

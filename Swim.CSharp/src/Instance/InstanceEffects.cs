@@ -69,11 +69,21 @@ internal sealed class InstanceEffects<TIdentity>(
         }
     }
 
-    public SwimError Send(in Packet<TIdentity> packet) =>
-        Packet.header(packet).Kind == MessageKind.ItemRequest
-        && Tap?.TakesRequest(packet.Header.Destination, packet.Items) == true
+    public SwimError Send(in Packet<TIdentity> packet)
+    {
+        var kind = Packet.header(packet).Kind;
+
+        if (kind == MessageKind.Items && packet.Channel == PacketChannel.Datagram)
+        {
+            Tap?.Gossips(packet.Header.Destination, packet.Items);
+        }
+
+        return
+            kind == MessageKind.ItemRequest
+            && Tap?.TakesRequest(packet.Header.Destination, packet.Items) == true
             ? SwimError.None
             : Write(packet);
+    }
 
     public SwimError Write(in Packet<TIdentity> packet) =>
         packet.Channel == PacketChannel.Stream

@@ -9,6 +9,10 @@ internal static class ItemAges
         SharedItem<TIdentity> other
     ) => item.WithAge(other.Age);
 
+    /// <summary>The age of an event when its member has been running for this time.</summary>
+    public static TimeSpan AgeAt<TIdentity>(this SharedItem<TIdentity> item, TimeSpan uptime) =>
+        TimeSpan.FromMilliseconds(item.Age?.At((long)uptime.TotalMilliseconds) ?? 0);
+
     public static SharedItem<TIdentity> WithoutAge<TIdentity>(this SharedItem<TIdentity> item) =>
         item.Carrying(age: false);
 }

@@ -63,8 +63,7 @@ public sealed partial class SwimInstance<TIdentity>
             StateChange.SayEvent,
             new(SharedItemKind.Event, Checked(name), Identity, 0, payload.Length, Copied(payload))
             {
-                // A member that others have joined without a stream may never try one itself.
-                Age = _protocol.Host?.AgeOf(0, assumesStreams: ConnectionState != ConnectionState.Active),
+                Age = _protocol.Host?.AgeOf(0),
             },
             runtime
         );

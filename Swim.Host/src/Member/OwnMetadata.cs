@@ -27,8 +27,8 @@ internal sealed class OwnMetadata(HostedMember member)
     // Whether streams pass; null until one has brought a packet or has failed.
     private bool? _doStreamsPass;
 
-    /// <summary>Whether a stream has ever brought a packet; null if none has failed either.</summary>
-    public bool? DoStreamsPass => member.Options.Streams ? _doStreamsPass : false;
+    /// <summary>Whether streams are off, or one has failed and none has ever brought a packet.</summary>
+    public bool LacksStreams => !member.Options.Streams || _doStreamsPass == false;
 
     public ReadOnlyMemory<byte> PublicKey { get; set; }
 

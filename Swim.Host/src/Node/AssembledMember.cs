@@ -168,7 +168,7 @@ internal sealed class AssembledMember
         var host = new HostView(
             codec.IsPlausible,
             () => world.Clock.Now / TimeSpan.TicksPerMillisecond,
-            () => member!.Metadata.DoStreamsPass
+            () => member!.Metadata.LacksStreams
         );
         var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());
         signatures?.Self = () => (instance.Identity, instance.Incarnation);

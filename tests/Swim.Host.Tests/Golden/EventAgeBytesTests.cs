@@ -61,7 +61,7 @@ public sealed class EventAgeBytesTests
         );
     }
 
-    private static HostView HostAt(long uptime) => new(_ => true, () => uptime, () => true);
+    private static HostView HostAt(long uptime) => new(_ => true, () => uptime, () => false);
 
     private static byte[] Write(SharedItem<NodeIdentity>[] items, long uptime)
     {

@@ -202,6 +202,8 @@ public sealed class HandoverRequestBytesTests
             return handovers.TakesReceived(packet, runtime);
         }
 
+        public void Gossips(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) { }
+
         public void HearsDigest(NodeIdentity sender, ulong digest) => handovers.HearsDigest(sender, digest);
 
         public bool TakesRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>

@@ -11,6 +11,7 @@ internal sealed class HandoverReceiver(
     HandoverSender sender,
     HandoverAnswers answers,
     ContentRequests contents,
+    AgelessCopies copies,
     MetadataDoubt doubt
 ) : Feature, IPacketTap<NodeIdentity>
 {
@@ -27,6 +28,9 @@ internal sealed class HandoverReceiver(
 
     public bool TakesRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
         contents.Defers(destination, notices);
+
+    public void Gossips(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
+        copies.NoteGossip(destination, items);
 
     public void HearsDigest(NodeIdentity source, ulong digest) => doubt.HearDigest(source, digest);
 

@@ -123,6 +123,17 @@ internal sealed class HandoverSender(HostedMember member)
             member.Runtime
         );
 
+    /// <summary>Sends an item as gossip does, unless it is too long for a datagram.</summary>
+    public void SendIfDatagram(NodeIdentity peer, SharedItem<NodeIdentity> item)
+    {
+        var packet = PacketOf(MessageKind.Items, peer, null, [item], []);
+
+        if (Instance.SizeOf(packet) <= DatagramSize)
+        {
+            Send(packet, PacketChannel.Datagram, member.Runtime);
+        }
+    }
+
     public void RequestContents(NodeIdentity peer, SharedItem<NodeIdentity>[] notices) =>
         Send(
             PacketOf(MessageKind.ItemRequest, peer, null, notices, []),

@@ -25,6 +25,7 @@ namespace Swim.Host;
 /// <see cref="DatagramDetour"/>.
 /// <see cref="HandoverReceiver"/> takes the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
 /// </item>
+/// <item><see cref="AgelessCopies"/> is no part of a handover, but needs the same access to the packets of the core (R17.11).</item>
 /// <item>The folder <c>Legacy</c> serves members of earlier releases, which have no handovers.</item>
 /// </list>
 /// </para>
@@ -77,13 +78,14 @@ internal sealed class Handovers
         var calls = new SilentCalls(member, Sender, seeds, () => news.IsAnswered);
         var pieces = new ItemPieces(member);
         var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, Joining);
-        var receiver = new HandoverReceiver(member, Sender, answers, contents, Doubt)
+        var copies = new AgelessCopies(member, Sender);
+        var receiver = new HandoverReceiver(member, Sender, answers, contents, copies, Doubt)
         {
             Replied = (Action<HandoverReply>)Joining.Take + Leaving.Take + news.Take,
             Refused = (Action<NodeIdentity>)Leaving.NoteRefusal + calls.AnswerRefusal,
             Offered = Joining.NoteOffered,
         };
-        Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, calls, pieces];
+        Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, calls, pieces, copies];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;

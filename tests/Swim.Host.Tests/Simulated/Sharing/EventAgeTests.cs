@@ -69,6 +69,21 @@ public sealed class EventAgeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void R17_11_an_event_that_fills_a_datagram_reaches_the_only_member_without_streams(bool areOff)
+    {
+        var all = _cluster.Form(2);
+        var last = _cluster.Start(Defaults with { Streams = !areOff }, all[0]);
+        _cluster.Run(5);
+        _cluster.Network.HasStreams = areOff;
+
+        all[0].Do(() => all[0].Member.Writes.Publish("deploy", new byte[1100]));
+
+        _cluster.Within(0.3, () => last.Process.Published.Count == 1);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void R17_11_an_event_that_fills_a_datagram_arrives_without_streams(bool areOff)
     {
         _cluster.Network.HasStreams = false;
@@ -77,6 +92,6 @@ public sealed class EventAgeTests
 
         all[0].Do(() => all[0].Member.Writes.Publish("deploy", new byte[1100]));
 
-        _cluster.Within(1, () => all[1].Process.Published.Count == 1);
+        _cluster.Within(areOff ? 0.01 : 0.3, () => all[1].Process.Published.Count == 1);
     }
 }
