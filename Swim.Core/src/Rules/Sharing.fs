@@ -266,11 +266,10 @@ module internal Sharing =
 
         let age = if kind = SharedItemKind.Event then state.Age else null
 
-        let item =
+        let told =
             SharedItem(kind, state.Key, state.Owner, state.Version, content.Length, content, Age = age)
-                .Carrying
-                true
 
+        let item = told.Carrying true
         let shared = step.State.Shared
         let position = ItemTable.find step.Identities item shared.Items
         let isCurrent = position >= 0 && shared.Items[position].Version = item.Version
