@@ -37,8 +37,9 @@ internal sealed class LiveHeap
         return heap;
     }
 
+    /// <summary>A running job has the execution context of the test, which leads to the runner and so to all tests that run at that moment.</summary>
     private static bool IsOutside(object value) =>
-        value is MemberInfo or Assembly or Thread
+        value is MemberInfo or Assembly or Thread or ITestContext
         || value.GetType().Assembly == typeof(LiveHeap).Assembly
         || value.GetType().Assembly == typeof(VirtualCluster).Assembly;
 
