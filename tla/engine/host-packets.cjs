@@ -2,18 +2,35 @@
 
 "use strict";
 
+/** @typedef {[address: string, generation: number]} Identity */
+/** @typedef {[address: string, generation: number, incarnation: number, status: string, accuser?: unknown]} Update */
+/** @typedef {{ id: Identity, inc: number, left: boolean }} State */
+/** @typedef {{ k: string, n: number, src: Identity, si: number, dst: Identity, ups: Update[] }} Packet */
+
 // The Pings of a host have the numbers 0 and 1, and those of probes are random.
 const MAX_HOST_PING = 1;
 
-const isSame = ([address, generation], other) => address === other[0] && generation === other[1];
+/** @type {(one: Identity | Update, other: Identity) => boolean} */
+const isSame = (one, other) => one[0] === other[0] && one[1] === other[1];
 
-/// Whether all records of a packet say what its sender says of itself in this state.
+/**
+ * Whether all records of a packet say what its sender says of itself in this state.
+ * @param {Packet} packet
+ * @param {State} state
+ * @returns {boolean}
+ */
 function hasOnlyOwnRecord({ ups }, { id, inc, left }) {
+  /** @type {(record: Update) => boolean} */
   const isOwn = ([, , incarnation, status]) => (left ? status === "down" : status === "alive" && incarnation === inc);
   return ups.length > 0 && ups.every((record) => isSame(record, id) && isOwn(record));
 }
 
-/// Whether the host of a member in this state can send the packet.
+/**
+ * Whether the host of a member in this state can send the packet.
+ * @param {State} state
+ * @param {Packet} packet
+ * @returns {boolean}
+ */
 function hostCanSend(state, packet) {
   if (!isSame(packet.src, state.id) || packet.si !== state.inc) return false;
   switch (packet.k) {
