@@ -68,7 +68,7 @@ public sealed class WireProtocol<TIdentity>
     /// <summary>The host that runs the member; null if the application runs it.</summary>
     internal HostView? Host { get; private init; }
 
-    /// <summary>The same protocol for a host, with another codec that writes the same.</summary>
+    /// <summary>Returns a copy of this protocol for a host. The given codec must write the bytes that <see cref="Codec"/> writes.</summary>
     internal WireProtocol<TIdentity> With(ICodec<TIdentity> codec, HostView host) =>
         new(Name, codec, IsFoca, _ignoresRefutedDowns) { Host = host };
 

@@ -6,7 +6,7 @@ open System
 type internal AgeCarriage =
     /// It has the age. An event that fits into a datagram only without it travels as a notice.
     | Required = 0uy
-    /// It has the age if there is room, because no stream may bring the content of a notice.
+    /// It has the age if there is room, because this member may have no stream for the content of a notice.
     | Optional = 1uy
     /// It has no age, like each packet of an earlier release.
     | Omitted = 2uy

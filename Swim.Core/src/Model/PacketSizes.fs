@@ -39,7 +39,11 @@ module Packet =
 
     /// R17.11: an event goes without its age if only that keeps it from fitting into so many bytes.
     let internal fitting (rules: Rules<'Id>) (room: int) (item: SharedItem<'Id>) : SharedItem<'Id> =
-        if itemSize rules item > room && itemSize rules (item.Carrying false) <= room then
+        if
+            item.CarriesAge
+            && itemSize rules item > room
+            && itemSize rules (item.Carrying false) <= room
+        then
             item.Carrying false
         else
             item

@@ -74,7 +74,7 @@ type SharedItem<'TIdentity>
     member internal _.WithAge(age: EventAge) : SharedItem<'TIdentity> =
         SharedItem(kind, key, owner, version, length, content, Age = age)
 
-    /// The same item, which a packet has with or without its age, if it has one.
+    /// Returns this item so that a packet includes its age, or leaves it out. An item without an age is returned unchanged.
     member internal item.Carrying(age: bool) : SharedItem<'TIdentity> =
         if isNull item.Age || item.CarriesAge = age then
             item

@@ -192,7 +192,7 @@ internal sealed record Scenario(
         );
     }
 
-    /// <summary>The same scenario, in which one clock is far ahead for some seconds and is then corrected, before the first other fault.</summary>
+    /// <summary>Returns this scenario with one more fault, which begins before the others: a clock is far ahead for some seconds, and is then corrected.</summary>
     public Scenario WithClockFarAhead()
     {
         var random = new Random(RandomSeed);

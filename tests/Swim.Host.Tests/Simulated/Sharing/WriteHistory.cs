@@ -32,7 +32,7 @@ internal sealed class WriteHistory(FaultRun run)
     /// <summary>By then a sync has repaired what gossip has missed.</summary>
     public const double SpreadSeconds = 15;
 
-    // Writes of one key within one microsecond count on from each other.
+    // Writes of one key at the same time each add a microsecond to its version, which stays below this many seconds.
     private const double ClockResolution = 0.001;
 
     // A stop with its last requests, and the detection of a crash just before it, fit into this time.
