@@ -52,7 +52,7 @@ internal static class AgeItems
             }
             else if (item.Kind == SharedItemKind.Event)
             {
-                item = item.WithAge(new(host.Uptime(), 0, AgeCarriage.Omitted));
+                item = item.WithAge(host.AgeOf(0)).WithoutAge();
             }
 
             yield return item;

@@ -2,13 +2,14 @@ namespace Swim.Core
 
 open System
 
-/// R17.11: whether a packet has the age of an event.
+/// R17.11: whether a packet has the age of an event, and whether gossip may leave it out.
+[<Flags>]
 type internal AgeCarriage =
-    /// It has the age. An event that fits into a datagram only without it travels as a notice.
+    /// The packet has the age, and an event that fits into a datagram only without it is gossiped as a notice.
     | Required = 0uy
-    /// It has the age if there is room, because this member may have no stream for the content of a notice.
+    /// Gossip leaves the age out if it lacks room, because this member may have no stream for the content of a notice.
     | Optional = 1uy
-    /// It has no age, like each packet of an earlier release.
+    /// This packet has no age, like each packet of an earlier release.
     | Omitted = 2uy
 
 /// R17.11: how old an event was when it reached this member, and when that was. Clocks differ, so only durations travel. The step has no

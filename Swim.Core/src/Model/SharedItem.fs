@@ -69,7 +69,7 @@ type SharedItem<'TIdentity>
 
     /// Whether a packet has the age after this item.
     member internal item.CarriesAge: bool =
-        not (isNull item.Age) && item.Age.Carriage <> AgeCarriage.Omitted
+        not (isNull item.Age) && not (item.Age.Carriage.HasFlag AgeCarriage.Omitted)
 
     member internal _.WithAge(age: EventAge) : SharedItem<'TIdentity> =
         SharedItem(kind, key, owner, version, length, content, Age = age)
@@ -79,7 +79,7 @@ type SharedItem<'TIdentity>
         if isNull item.Age || item.CarriesAge = age then
             item
         else
-            let carriage = if age then AgeCarriage.Optional else AgeCarriage.Omitted
+            let carriage = item.Age.Carriage ^^^ AgeCarriage.Omitted
             item.WithAge(EventAge(item.Age.ArrivedAt, item.Age.AtArrival, carriage))
 
     // Each notice has a notice in turn, so a serializer would never end.

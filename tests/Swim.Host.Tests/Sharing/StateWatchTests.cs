@@ -79,6 +79,26 @@ public sealed class StateWatchTests : NodeTests
     }
 
     [Fact]
+    public async Task A_reader_that_has_lost_too_many_keys_gets_no_unchanged_value_again()
+    {
+        var node = Cluster.Start();
+        var changes = new Feed<SharedItem<NodeIdentity>>(capacity: 2);
+        var watch = new StateWatch("", isPrefix: true, () => node.Snapshot);
+        using var queue = watch.Subscribe(changes);
+        await SetAsync(node, "old=0");
+        Assert.Single(watch.CatchUp(queue));
+
+        await SetAsync(node, "new=1");
+
+        foreach (var index in Enumerable.Range(0, 2 * StateWatch.MaxLostKeys))
+        {
+            changes.Publish($"{index}", new(SharedItemKind.State, $"{index}", default, 1, 0, default));
+        }
+
+        Assert.Equal("new", Assert.Single(watch.TakeNext(queue)).Key);
+    }
+
+    [Fact]
     public async Task A_reader_gets_no_queued_change_that_is_older_than_the_values_that_it_has_got()
     {
         var node = Cluster.Start();

@@ -82,7 +82,7 @@ internal static class SharedItemBytes
     {
         var age = new EventAge(reader.Int64(), reader.Number(), (AgeCarriage)reader.Byte());
 
-        if (age.Carriage > AgeCarriage.Omitted)
+        if (age.Carriage > (AgeCarriage.Optional | AgeCarriage.Omitted))
         {
             reader.Fail();
         }

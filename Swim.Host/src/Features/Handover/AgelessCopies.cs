@@ -4,7 +4,8 @@ namespace Swim.Host;
 /// R17.11: brings an event that fits into a datagram only without its age to a member that no stream leads to.
 /// <para>
 /// Gossip names such an event by a notice, so that its content comes over a stream together with its age. The sender cannot tell whether that
-/// has worked, so a whole copy without the age follows a moment later. A member that has fetched the event ignores the copy.
+/// has worked, so a whole copy without the age follows a moment later. A member that has fetched the event ignores the copy. The copy
+/// counts as new at its receiver, so it goes only to a member that this member knew before the publication.
 /// </para>
 /// </summary>
 internal sealed class AgelessCopies(HostedMember member, HandoverSender sender) : Feature
@@ -14,10 +15,26 @@ internal sealed class AgelessCopies(HostedMember member, HandoverSender sender) 
     // A request over a new stream takes less.
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(250);
 
-    // A copy counts as new at its receiver, so it is sent only while that is nearly true.
+    // The receiver of a copy passes the event on with an age that is too low by at most this time.
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);
 
     private readonly Queue<(long At, NodeIdentity To, SharedItem<NodeIdentity> Notice)> _waiting = [];
+
+    // It has at least the members that have come up within MaxAge.
+    private readonly Queue<(long At, NodeIdentity Member)> _newcomers = [];
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        while (_newcomers.TryPeek(out var oldest) && oldest.At < member.Clock.Now - MaxAge.Ticks)
+        {
+            _newcomers.Dequeue();
+        }
+
+        if (occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed)
+        {
+            _newcomers.Enqueue((member.Clock.Now, occurred.Identity));
+        }
+    }
 
     public void NoteGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items)
     {
@@ -26,7 +43,7 @@ internal sealed class AgelessCopies(HostedMember member, HandoverSender sender) 
             if (
                 item is { Kind: SharedItemKind.Event, IsNotice: true }
                 && item.Length < member.Options.Config.MaxPacketSize
-                && item.AgeAt(TimeSpan.FromTicks(member.Clock.Now)) <= MaxAge
+                && MayCountAsNew(destination, item.AgeAt(TimeSpan.FromTicks(member.Clock.Now)))
                 && _waiting.Count < MaxWaiting
             )
             {
@@ -50,4 +67,8 @@ internal sealed class AgelessCopies(HostedMember member, HandoverSender sender) 
 
         DueAt = _waiting.TryPeek(out var later) ? later.At : MemberClock.Never;
     }
+
+    private bool MayCountAsNew(NodeIdentity destination, TimeSpan age) =>
+        age <= MaxAge
+        && !_newcomers.Any(one => one.Member == destination && one.At > member.Clock.Now - age.Ticks);
 }

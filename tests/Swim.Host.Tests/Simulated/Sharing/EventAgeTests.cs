@@ -28,6 +28,22 @@ public sealed class EventAgeTests
     }
 
     [Fact]
+    public void R17_11_a_new_member_without_streams_gets_no_copy_of_an_event_that_fills_a_datagram()
+    {
+        var all = _cluster.Form(2);
+        _cluster.Run(5);
+        all[0].Do(() => all[0].Member.Writes.Publish("restart", new byte[1100]));
+        _cluster.Run(0.15);
+
+        var late = _cluster.Start(null, all[0]);
+        late.RejectsTcp = true;
+        _cluster.Run(0.9);
+
+        Assert.True(_cluster.IsWhole);
+        Assert.Empty(late.Process.Published);
+    }
+
+    [Fact]
     public void R17_11_a_chain_of_replacements_neither_renews_an_event_nor_answers_a_query()
     {
         var holder = _cluster.Start();
