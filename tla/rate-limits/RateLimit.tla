@@ -12,7 +12,7 @@ CONSTANTS
     Changes,        \* how many joins and leaves there may be
     Crashes,
     Share,          \* what an instance allows by itself; zero if no owner is ever silent
-    Safeguards      \* the parts of the rules that are on: "give", "await", "view" and "share"
+    Safeguards      \* the parts of the rules that are on: "give", "await", "view", "share" and "heir"
 
 VARIABLES
     owners,     \* for each instance, those that it takes for owners; it is among them if it is one
@@ -90,6 +90,16 @@ Receive(me, sender) ==
                 ![me][sender] = IF told.isAnswer THEN @ ELSE Append(@, answer)]
     /\ UNCHANGED <<shared, crashed, changes, granted>>
 
+(* The only owner stops while the news of its replacement is under way, and so knows no instance that could take its count. *)
+StopUninformed(me) ==
+    /\ "heir" \notin Safeguards /\ owners[me] = {me}
+    /\ \E heir \in Running \ {me} : heir \in owners[heir]
+    /\ owners' = [other \in All |-> owners[other] \ {me}]
+    /\ awaited' = [other \in All |-> awaited[other] \ {me}]
+    /\ count' = [count EXCEPT ![me] = 0]
+    /\ channels' = [from \in All |-> [channels[from] EXCEPT ![me] = <<>>]]
+    /\ UNCHANGED <<shared, crashed, changes, granted>>
+
 Crash(me) ==
     /\ Crashes > 0 /\ crashed = {} /\ IsQuiet /\ owners[me] # {me}
     /\ crashed' = {me}
@@ -101,6 +111,7 @@ Next ==
     \E one \in All :
         /\ one \notin crashed
         /\  \/ Grant(one) \/ GrantByLocalQuota(one) \/ Recover(one) \/ ChangeRole(one) \/ Crash(one)
+            \/ StopUninformed(one)
             \/ \E peer \in All : Receive(one, peer)
 
 Spec == Init /\ [][Next]_vars

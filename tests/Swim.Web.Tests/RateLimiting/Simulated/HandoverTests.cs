@@ -24,6 +24,26 @@ public sealed class HandoverTests : LimitedCluster
     }
 
     [Fact]
+    public void R27_3_The_only_instance_hands_its_counts_to_a_replacement_that_has_just_become_healthy()
+    {
+        All[1..].ForEach(one => one.Process.Stop());
+        Cluster.Run(5);
+        Assert.Equal(5, Granted(5, Five, "key", All[0]));
+        var heir = new VirtualLimits(Cluster.Add(null, All[0].Machine));
+        Cluster.Happened = () =>
+        {
+            if (heir.Process.IsReady && !All[0].Process.IsStopping)
+            {
+                All[0].Process.Stop();
+            }
+        };
+
+        Cluster.Within(1, () => !All[0].Process.IsRunning);
+
+        Assert.Equal(0, Granted(5, Five, "key", heir));
+    }
+
+    [Fact]
     public void R27_3_A_count_that_reaches_an_instance_that_is_not_its_owner_is_passed_on()
     {
         var key = All[0].OwnedKey(Five, All);
