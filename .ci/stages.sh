@@ -125,7 +125,7 @@ stage_lock_faults() {
 
 stage_search() {
     local suite
-    step env SWIM_SEEDS=300 dotnet test tests/Swim.Partitioning.Tests --no-build --filter Runs_neither_overlap_nor_repeat_nor_stop_under_many_faults
+    step env SWIM_SEEDS=300 dotnet test tests/Swim.Partitioning.Tests --no-build --filter JobSimulationTests.Guarantees_hold
     for suite in Swim.Host.Tests Swim.Features.Tests Swim.Web.Tests Swim.Caching.Adapters.Tests; do
         step env SWIM_FUZZ_SECONDS=5 dotnet "tests/$suite/bin/Debug/net10.0/$suite.dll" -noColor -showLiveOutput \
             -class '*FuzzTests' -class '*.FusionMessageTests'

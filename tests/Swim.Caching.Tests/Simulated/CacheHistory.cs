@@ -34,7 +34,7 @@ internal sealed class CacheHistory(double maxStale)
         {
             var isLate = time - change.Time > maxStale;
 
-            if ((isLate || change.HasWaited(instance)) && !change.IsExcusedAt(instance))
+            if ((isLate || change.HasWaited(instance)) && change.IsPromisedAt(instance))
             {
                 var removal = isLate ? "which was removed" : "although the removal had waited for it";
                 Assert.Fail(
@@ -62,8 +62,8 @@ internal sealed class CacheHistory(double maxStale)
 /// <summary>A change of a value, and its removal from the cache.</summary>
 internal sealed record Change(double Time)
 {
-    /// <summary>Whether an exception of the manual allows this reader to miss the removal.</summary>
-    public Func<object, bool> IsExcusedAt { get; set; } = _ => false;
+    /// <summary>Whether the guarantee covers this reader.</summary>
+    public Func<object, bool> IsPromisedAt { get; set; } = _ => true;
 
     /// <summary>Whether the removal has waited for this reader, and has ended.</summary>
     public Func<object, bool> HasWaited { get; set; } = _ => false;

@@ -1,7 +1,7 @@
 namespace Swim.Caching.Tests.Simulated;
 
 /// <summary>R21.1 to R21.5, R24.4: caches in the fault simulation.</summary>
-public sealed class CacheSimulationTests
+public sealed class CacheSimulationTests() : SimulationTests(Simulator, seeds: 25)
 {
     private static readonly Simulator Simulator = new(run => new CacheWorkload(run));
 
@@ -9,10 +9,6 @@ public sealed class CacheSimulationTests
     [Trait("Tier", "Slow")]
     public void No_read_is_too_old_and_no_entry_is_dropped_without_a_reason_under_faults() =>
         Simulator.Play(1, 10);
-
-    [Fact, Trait("Tier", "Long")]
-    public void No_read_is_too_old_and_no_entry_is_dropped_without_a_reason_under_many_faults() =>
-        Simulator.Play(11, 100);
 
     [Fact]
     [Trait("Tier", "Slow")]

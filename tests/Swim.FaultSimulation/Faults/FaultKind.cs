@@ -50,6 +50,12 @@ internal enum Harm
     /// <summary>Datagrams do not pass, while TCP does.</summary>
     NoDatagrams = 16384,
 
+    /// <summary>Swim's own code gets no further thread either.</summary>
+    ThreadShortage = 32768,
+
+    /// <summary>What one instance sends to another can be late or lost.</summary>
+    Hindrance = Outage | BrokenTcp | SlowLink | NoDatagrams | ThreadShortage,
+
     /// <summary>Membership changes without the consent of those concerned, so the cluster has to recover afterwards.</summary>
     Outage = Crash | Silence,
 }

@@ -6,11 +6,13 @@ namespace Swim.FaultSimulation;
 /// </summary>
 internal sealed class FaultRun
 {
-    // Members ask those that are down, and their seeds, often enough to be one cluster again by then.
-    private const double MergeSeconds = 120;
+    /// <summary>The default of <c>MaxPartitionTime</c>.</summary>
+    public const double PartitionSeconds = 120;
+
+    // The one bound on recovery from overlapping faults. Jobs and caches may wait for MaxPartitionTime in addition.
+    private const double RecoverySeconds = 30;
 
     private const double UnattendedSeconds = 40;
-    private const double RecoverySeconds = 300;
     private const double WatchSeconds = 0.25;
 
     // Races are likeliest right after a change in the cluster, so the workloads then work this much faster for a moment.
@@ -18,12 +20,14 @@ internal sealed class FaultRun
     private const double RushFactor = 10;
 
     private readonly List<Workload> _workloads = [];
+    private readonly Premise _broken;
     private double _changedAt;
     private bool _isFinishing;
 
     public FaultRun(Scenario scenario, params IEnumerable<Func<FaultRun, Workload>> workloads)
     {
         Scenario = scenario;
+        _broken = Premises.BrokenBy(scenario);
         Cluster = new VirtualCluster(scenario.RandomSeed);
         Cluster.Database =
             scenario.HasWitness || scenario.HasPartialWitness ? new VirtualDatabase(Cluster) : null;
@@ -43,34 +47,32 @@ internal sealed class FaultRun
     /// <summary>Whether the timeline also gets what the members log.</summary>
     public bool KeepsLogs { get; init; }
 
-    /// <summary>An exemption that excuses nothing in this run.</summary>
-    public Exemption? Denied { get; init; }
-
-    /// <summary>The exceptions of the manual by which a checker has excused something.</summary>
-    public HashSet<Exemption> Used { get; } = [];
-
     /// <summary>When the last fault was over and the cluster whole again; infinite until then.</summary>
     public double CalmSince { get; private set; } = double.PositiveInfinity;
 
-    /// <summary>A checker calls this when it has found a promise broken. It returns whether this exception excuses that.</summary>
-    public bool Excuses(Exemption exemption, bool applies)
-    {
-        if (!applies || exemption == Denied || (Scenario.IsOrdinaryDay && !exemption.IsOrdinary))
-        {
-            return false;
-        }
+    /// <summary>By this time every feature must work again. It is infinite until the last fault is over.</summary>
+    public double RecoveryDeadline { get; private set; } = double.PositiveInfinity;
 
-        Used.Add(exemption);
-        return true;
-    }
+    /// <summary>The fault of a run that has just one, by which a checker looks up the manual's times; null until it has begun.</summary>
+    public InjectedFault? OnlyFault =>
+        Scenario is { HasTimes: true, IsOrdinaryDay: false } ? Timeline.Faults.FirstOrDefault() : null;
 
-    /// <summary>R24.6: whether a witness has worked for all instances throughout a fault that forges the signs of an end.</summary>
-    public bool WitnessRefutes(InjectedFault forgery) =>
-        Scenario.HasWitness
-        && !Timeline.Has(Harm.DatabaseOutage | Harm.DatabaseLoss, forgery.From - 6, forgery.Until)
-        && !Timeline
-            .During(Harm.Silence, forgery.From - 6, forgery.Until)
-            .Any(one => one.Kind == ProcessFaults.Pause);
+    /// <summary>Whether the schedule keeps the premises of a guarantee.</summary>
+    public bool Promises(Guarantee guarantee) =>
+        guarantee.ChoicesIn(Scenario).Exists(needs => (needs & _broken) == Premise.None);
+
+    /// <summary>How long a feature may need after a fault, given the manual's time for a single fault.</summary>
+    public double Recovery(double seconds) =>
+        Scenario.HasTimes ? seconds : Math.Max(seconds, RecoverySeconds);
+
+    /// <summary>Whether a fault has hindered the traffic between two processes in this time, or within the <see cref="Recovery"/> before it.</summary>
+    public bool IsDisturbed(
+        VirtualProcess one,
+        VirtualProcess other,
+        double from,
+        double to,
+        double recoverySeconds
+    ) => Timeline.Between(one, other, from - Recovery(recoverySeconds), to).Any();
 
     public void Play()
     {
@@ -83,19 +85,16 @@ internal sealed class FaultRun
             Cluster.After(fault.At, () => Begin(fault));
         }
 
-        Cluster.Run(Scenario.Faults.Select(fault => fault.At + fault.Seconds).Append(15).Max() + 1);
-        RunUntil(MergeSeconds, () => Fleet.IsWhole, "The instances do not form one cluster again");
-        RunUntil(
-            Leaving.MaxTime.TotalSeconds,
-            () => !Fleet.Running.Exists(one => one.IsStopping),
-            "A stop does not end"
-        );
+        Cluster.Run(Scenario.Faults.Select(fault => fault.End).Append(15).Max() + 1);
+        RecoveryDeadline = Cluster.Seconds + PartitionSeconds + RecoverySeconds;
+        RunUntil(() => Fleet.IsWhole, "The instances do not form one cluster again");
+        RunUntil(() => !Fleet.Running.Exists(one => one.IsStopping), "A stop does not end");
 
         // Strict instances first get the time to show that they need no operator while a quorum runs.
         if (Scenario.IsStrict)
         {
             Cluster.Run(UnattendedSeconds);
-            RunUntil(MergeSeconds, Fleet.TryRemoveEnded, "A process that has ended stays active");
+            RunUntil(Fleet.TryRemoveEnded, "A process that has ended stays active");
         }
 
         CalmSince = Cluster.Seconds;
@@ -103,12 +102,7 @@ internal sealed class FaultRun
 
         foreach (var workload in _workloads)
         {
-            RunUntil(
-                RecoverySeconds,
-                // An instance that is long gone can be listed again just after the cluster has become whole.
-                () => workload.HasRecovered && !Timeline.HasRecent(Harm.Outage, 0),
-                $"{workload.GetType().Name} does not recover"
-            );
+            RunUntil(() => workload.HasRecovered, $"{workload.GetType().Name} does not recover");
         }
 
         _isFinishing = true;
@@ -128,17 +122,9 @@ internal sealed class FaultRun
         _workloads.ForEach(tell);
     }
 
-    /// <summary>Adds to the timeline what the member of a new process tells.</summary>
+    /// <summary>Adds to the timeline what the member of a new process logs.</summary>
     public void Follow(VirtualProcess process)
     {
-        process.Told += occurred =>
-        {
-            if (occurred.Kind == SwimEventKind.MemberUp)
-            {
-                NoteIfRediscovered(process, occurred.Identity);
-            }
-        };
-
         if (KeepsLogs)
         {
             process.Log.OnLog += entry =>
@@ -146,14 +132,14 @@ internal sealed class FaultRun
         }
     }
 
-    private void RunUntil(double seconds, Func<bool> holds, string failure)
+    private void RunUntil(Func<bool> holds, string failure)
     {
-        for (var end = Cluster.Seconds + seconds; !holds(); Cluster.Run(0.5))
+        for (; !holds(); Cluster.Run(0.5))
         {
-            if (Cluster.Seconds >= end)
+            if (Cluster.Seconds >= RecoveryDeadline)
             {
                 Assert.Fail(
-                    $"{failure} within {seconds} s.\n{string.Join('\n', Cluster.Running.AsEnumerable())}"
+                    $"{failure} within {PartitionSeconds + RecoverySeconds} s of the last fault.\n{string.Join('\n', Cluster.Running.AsEnumerable())}"
                 );
             }
         }
@@ -178,6 +164,12 @@ internal sealed class FaultRun
         {
             var isOver = injected.RecoveredAt == double.PositiveInfinity && injected.Until < Cluster.Seconds;
 
+            // Without UDP, a fault of TCP cuts instances off.
+            if (injected.Harm.HasFlag(Harm.BrokenTcp) && Timeline.Has(Harm.NoDatagrams, 0, injected.Until))
+            {
+                injected.Harm |= Harm.Silence;
+            }
+
             if (isOver && (injected.Harm & Harm.Outage) == 0)
             {
                 injected.RecoveredAt = injected.Until;
@@ -197,22 +189,6 @@ internal sealed class FaultRun
         && Timeline
             .During(Harm.Silence, fault.Until, fault.Until)
             .Any(other => other.Until >= Cluster.Seconds);
-
-    private void NoteIfRediscovered(VirtualProcess observer, NodeIdentity member)
-    {
-        var isLongGone = Fleet.All.Exists(other =>
-            other.Identity == member
-            && other.EndedAt < observer.StartedAt
-            && Timeline.Has(Harm.Outage, other.StoppingSince ?? other.EndedAt.Value, other.EndedAt.Value)
-        );
-
-        if (isLongGone && !Timeline.HasRecent(Harm.Outage, 0))
-        {
-            Timeline.Add(
-                new InjectedFault(this, new Fault(0, ProcessFaults.Rediscovered, Cluster.Seconds, 0, 0))
-            );
-        }
-    }
 
     /// <summary>Calls a workload at its pace.</summary>
     private sealed class Pacer(FaultRun run, Workload workload)

@@ -8,9 +8,7 @@ internal sealed class Fleet(FaultRun run)
 
     private const double RolloutSeconds = 60;
     private const string SeedName = "instances";
-    private const double DetectionSeconds = 8;
     private const double NewsSeconds = 2;
-    private const double HeartbeatSeconds = 1;
 
     private readonly List<VirtualMachine> _listed = [];
     private readonly HashSet<VirtualProcess> _stoppedUnready = [];
@@ -106,13 +104,6 @@ internal sealed class Fleet(FaultRun run)
         }
     }
 
-    /// <summary>R18.2: a member closes its encrypted connections when it notices that its clock has jumped, at its next heartbeat at the latest.</summary>
-    private bool HasJustClosedConnections(double time) =>
-        _firstKeys is not null
-        && run.Timeline.During(Harm.WrongClock, time - HeartbeatSeconds, time)
-            .SelectMany(one => new[] { one.From, one.Until })
-            .Any(jump => jump > time - HeartbeatSeconds && jump <= time);
-
     private void StopNow(VirtualProcess process, double finishSeconds)
     {
         run.Timeline.Tell($"{process} stops, with {finishSeconds} s for its last requests");
@@ -137,53 +128,21 @@ internal sealed class Fleet(FaultRun run)
     public bool MayMissNewcomer(VirtualProcess stopping, VirtualProcess newcomer, double time) =>
         stopping.StoppingSince is { } since
         && since <= time
-        && run.Excuses(
-            Exemptions.StopBesideStart,
+        && (
             _stoppedUnready.Contains(stopping)
-                || (
-                    newcomer.StartedAt > since - NewsSeconds
-                    && (
-                        time < newcomer.StartedAt + NewsSeconds
-                        || run.Timeline.Has(Harm.Outage | Harm.BrokenTcp, since - NewsSeconds, time)
-                    )
+            || (
+                newcomer.StartedAt > since - NewsSeconds
+                && (
+                    time < newcomer.StartedAt + NewsSeconds
+                    || run.Timeline.Has(Harm.Hindrance, since - NewsSeconds, time)
                 )
+            )
         );
 
     /// <summary>Whether a process has stopped so close to a start that it may have ended without a word to the new process.</summary>
-    public bool MayHaveEndedUntold(VirtualProcess stopped, VirtualProcess other) =>
-        stopped.StoppingSince is { } since
-        && run.Excuses(
-            Exemptions.StopBesideStart,
-            since < Math.Max(stopped.StartedAt, other.StartedAt) + NewsSeconds
-                && !(stopped.EndedAt < other.StartedAt - NewsSeconds)
-        );
-
-    /// <summary>Whether some instance may have missed the signs of a process's end, or its farewell, so that it is only silent there.</summary>
-    public bool HasEndedUnseen(VirtualProcess process)
-    {
-        if (process.EndedAt is not { } end)
-        {
-            return false;
-        }
-
-        // R25.1
-        if (run.Scenario.IsStrict && !process.IsStopping)
-        {
-            return true;
-        }
-
-        // A connection that a firewall has just cut shows no end, and is not replaced at once.
-        var from = process.StoppingSince ?? end;
-        var until = process.IsStopping ? end : end + DetectionSeconds;
-        return run.Timeline.Has(
-                process.IsStopping ? Harm.Silence : Harm.Silence | Harm.HiddenEnd,
-                from,
-                until
-            )
-            || run.Timeline.During(Harm.BrokenTcp, from - DetectionSeconds, until)
-                .Any(one => one.From > from - DetectionSeconds)
-            || (!process.IsStopping && HasJustClosedConnections(end));
-    }
+    public static bool MayHaveEndedUntold(VirtualProcess stopped, VirtualProcess other) =>
+        stopped.StoppingSince < Math.Max(stopped.StartedAt, other.StartedAt) + NewsSeconds
+        && !(stopped.EndedAt < other.StartedAt - NewsSeconds);
 
     /// <summary>An operator removes each process that has ended, as strict instances may need (R25.3). Returns false if one is still active.</summary>
     public bool TryRemoveEnded()

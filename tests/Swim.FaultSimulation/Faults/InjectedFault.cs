@@ -3,6 +3,9 @@ namespace Swim.FaultSimulation;
 /// <summary>A fault that has begun. Its kind acts on the cluster through it, and checkers read from it what has happened.</summary>
 internal sealed class InjectedFault(FaultRun run, Fault fault)
 {
+    // R16.8, R20.14: members that lack one protocol use the other after this time.
+    private const double FallbackSeconds = 7;
+
     public FaultKind Kind => fault.Kind;
     public double Seconds => fault.Seconds;
     public Random Random { get; } = new(fault.RandomSeed);
@@ -20,11 +23,32 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>When the fault was over and all instances saw each other again; infinite until then.</summary>
     public double RecoveredAt { get; set; } = double.PositiveInfinity;
 
+    /// <summary>Says from which machine to which it drops all packets; null if it cuts no single links.</summary>
+    public Func<VirtualMachine, VirtualMachine, bool>? IsCut { get; set; }
+
     /// <summary>Whether the seeds omit the instances on the other side of this partition.</summary>
     public bool HidesSeeds { get; set; }
 
     /// <summary>The instances that it has hit; none if it hits all alike.</summary>
     public List<VirtualProcess> Victims { get; } = [];
+
+    /// <summary>Whether it hits one of two processes, or the link between them.</summary>
+    public bool Hits(VirtualProcess one, VirtualProcess other) =>
+        IsCut is { } isCut
+            ? one.Machine != other.Machine
+                && (isCut(one.Machine, other.Machine) || isCut(other.Machine, one.Machine))
+            : Victims is []
+                || Victims.Exists(victim => victim.Machine == one.Machine || victim.Machine == other.Machine);
+
+    /// <summary>When it stopped to hinder two processes. A blocked protocol does that only until they have fallen back on the other protocol.</summary>
+    public double HindersUntil(VirtualProcess one, VirtualProcess other) =>
+        (Harm & (Harm.BrokenTcp | Harm.NoDatagrams)) != 0
+        && (Harm & (Harm.Outage | Harm.LongPacketsLost)) == 0
+            ? Math.Min(
+                RecoveredAt,
+                Math.Max(From, Math.Max(one.StartedAt, other.StartedAt)) + FallbackSeconds
+            )
+            : RecoveredAt;
 
     /// <summary>Chooses a victim. Half of the time that is an instance with a special role, such as the holder of a lease.</summary>
     public VirtualProcess Hit()
@@ -61,6 +85,6 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
             double.IsInfinity(Until) ? " for good"
             : Until > From ? $" for {Seconds} s"
             : "";
-        return fault.Number == 0 ? $"{Kind}" : $"fault {fault.Number}: {Kind}{victims}{time}";
+        return $"fault {fault.Number}: {Kind}{victims}{time}";
     }
 }

@@ -6,20 +6,26 @@ namespace Swim.FaultSimulation;
 /// <param name="LeastMean">The least that the runs of a test must have on average.</param>
 internal sealed record Floor(string What, int Count, double LeastMean);
 
-/// <summary>What the runs of one test have exercised, and the exemptions that they have used.</summary>
+/// <summary>What the runs of one test have exercised, and their longest pause.</summary>
 internal sealed class RunTotals
 {
     // The mean of fewer runs depends too much on their seeds.
     private const int LeastRuns = 5;
 
     private readonly List<Floor> _floors = [];
-    private readonly List<(string Exemption, bool? WasNeeded)> _uses = [];
+    private (double Seconds, int RandomSeed) _longestPause;
 
-    /// <param name="isNeeded">Whether the run fails without an exemption; null if that is not tried.</param>
-    public void Add(FaultRun run, Func<Exemption, bool>? isNeeded)
+    public void Add(FaultRun run, int randomSeed)
     {
         _floors.AddRange(run.Workloads.SelectMany(workload => workload.Floors));
-        _uses.AddRange(run.Used.Select(one => (one.Name, isNeeded?.Invoke(one))));
+
+        if (
+            run.Workloads.Max(workload => workload.LongestPause) is { } pause
+            && pause > _longestPause.Seconds
+        )
+        {
+            _longestPause = (pause, randomSeed);
+        }
     }
 
     public IEnumerable<string> Describe()
@@ -29,11 +35,9 @@ internal sealed class RunTotals
             yield return $"A run had {floors.Average(one => one.Count):0.##} {floors.Key} on average.";
         }
 
-        foreach (var uses in _uses.GroupBy(one => one.Exemption).OrderBy(group => group.Key))
+        if (_longestPause.Seconds > 0)
         {
-            var needed = uses.Count(one => one.WasNeeded == true);
-            var end = uses.First().WasNeeded is null ? "" : $", and {needed} fail without it";
-            yield return $"{uses.Count()} seeds used the exception {uses.Key}{end}.";
+            yield return $"The longest pause took {_longestPause.Seconds:0.0} s, with the seed {_longestPause.RandomSeed}.";
         }
     }
 

@@ -6,7 +6,12 @@ namespace Swim.FaultSimulation;
 /// <param name="At">When it begins, in seconds.</param>
 /// <param name="Seconds">How long it lasts.</param>
 /// <param name="RandomSeed">Decides whom it hits.</param>
-internal sealed record Fault(int Number, FaultKind Kind, double At, double Seconds, int RandomSeed);
+internal sealed record Fault(int Number, FaultKind Kind, double At, double Seconds, int RandomSeed)
+{
+    public double End => At + Seconds;
+
+    public bool Has(Harm harm) => (Kind.Harm & harm) != 0;
+}
 
 /// <summary>A cluster and the schedule of its faults, which a random seed determines. It is the same for every workload.</summary>
 /// <param name="RandomSeed">The seed of the network and of the workloads.</param>
@@ -24,8 +29,8 @@ internal sealed record Scenario(
     IReadOnlyList<Fault> Faults
 )
 {
-    // By then the cluster has formed, and its first lease has been granted.
-    private const double FirstFaultAt = 18;
+    /// <summary>By then the cluster has formed, and its first lease has been granted.</summary>
+    public const double FirstFaultAt = 18;
 
     /// <summary>Whether all instances have <see cref="SwimNodeOptions.StrictGuarantees"/>. The faults of a seed are the same in both modes.</summary>
     public bool IsStrict { get; init; }
@@ -36,11 +41,50 @@ internal sealed record Scenario(
     /// <summary>Whether such a stop waits for a minute, as a rollout does for an instance that fetches much state.</summary>
     public bool IsPatient { get; init; }
 
-    /// <summary>Whether it has only starts, stops, scaling and deployments, so that few exemptions apply.</summary>
+    /// <summary>Whether it has only starts, stops, scaling and deployments, and at most one of the <see cref="Disturbances"/>.</summary>
     public bool IsOrdinaryDay { get; init; }
+
+    /// <summary>Whether it is a <see cref="RunKind.SingleFault"/>, for which the manual gives times.</summary>
+    public bool HasTimes { get; init; }
 
     /// <summary>Whether a third of the processes lack the witness, as in a deployment that adds it. <see cref="HasWitness"/> is false then.</summary>
     public bool HasPartialWitness { get; init; }
+
+    /// <summary>A run that is to keep premises gets them afterwards, from <see cref="Premises.Keeping"/>.</summary>
+    public static Scenario Of(RunKind kind, int randomSeed)
+    {
+        // The two kinds with overlapping faults get different schedules from one seed.
+        var seed = kind == RunKind.KeptPremises ? randomSeed ^ (1 << 30) : randomSeed;
+        var scenario = (kind, new Random(seed ^ 0x3C3C3C3C).Next(5)) switch
+        {
+            (RunKind.SingleFault, 0) => OfOrdinaryDay(seed),
+            (RunKind.SingleFault, _) => OfOneFault(seed),
+            (_, 0) => OfDisturbance(seed),
+            (_, < 3) => OfOverlappingFaults(seed),
+            _ => Of(seed),
+        };
+
+        // A member that rejoins takes a new identity, and most workloads know one identity for each process.
+        return scenario with
+        {
+            Faults = [.. scenario.Faults.Where(one => one.Kind != LifecycleFaults.Rejoin)],
+        };
+    }
+
+    /// <summary>One fault or disturbance in a cluster that is at rest.</summary>
+    public static Scenario OfOneFault(int randomSeed)
+    {
+        var scenario = Of(randomSeed);
+        var random = new Random(~randomSeed);
+        var kinds = KindsFor(scenario.HasWitness).Concat(Disturbances.All);
+        var faults = DrawFaults(
+            random,
+            kinds,
+            FirstFaultAt + 5 + random.NextDouble(),
+            double.PositiveInfinity
+        );
+        return scenario with { Faults = faults[..1], HasTimes = true };
+    }
 
     /// <summary>Starts, stops, scaling and deployments. Every fourth seed has crashes too, and none has a fault of the network.</summary>
     public static Scenario OfLifecycle(int randomSeed)
@@ -61,7 +105,13 @@ internal sealed record Scenario(
     {
         var kinds = LifecycleFaults.Ordinary.Except([LifecycleFaults.Rejoin]);
         var faults = DrawFaults(new Random(~randomSeed), kinds, FirstFaultAt, maxSeconds: 45);
-        return Of(randomSeed) with { Faults = faults, AwaitsReadiness = true, IsOrdinaryDay = true };
+        return Of(randomSeed) with
+        {
+            Faults = faults,
+            AwaitsReadiness = true,
+            IsOrdinaryDay = true,
+            HasTimes = true,
+        };
     }
 
     /// <summary>An ordinary day with one of the <see cref="Disturbances"/>, which meets a start or a stop.</summary>
@@ -92,6 +142,7 @@ internal sealed record Scenario(
         var faults = day.Faults.Append(new Fault(0, kind, at, seconds, random.Next()));
         return day with
         {
+            HasTimes = false,
             Faults =
             [
                 .. faults.OrderBy(one => one.At).Select((one, index) => one with { Number = index + 1 }),
@@ -103,8 +154,7 @@ internal sealed record Scenario(
     public static Scenario OfOverlappingFaults(int randomSeed)
     {
         var scenario = Of(randomSeed);
-        var kinds = FaultKind
-            .All.Where(kind => scenario.HasWitness || !DatabaseFaults.All.Contains(kind))
+        var kinds = KindsFor(scenario.HasWitness)
             .Union([.. LifecycleFaults.Ordinary, LifecycleFaults.CrashDuringStop])
             .Concat([.. Disturbances.All, .. Disturbances.All, .. Disturbances.All]);
         var faults = DrawFaults(new Random(~randomSeed), kinds, FirstFaultAt, double.PositiveInfinity);
@@ -166,12 +216,11 @@ internal sealed record Scenario(
         var hasWitness = random.Next(5) < 2;
         var isEncrypted = random.Next(3) == 0;
         var resumeSeconds = random.Draw([5, 12, 30, 30]);
-        var kinds = FaultKind.All.Where(kind => hasWitness || !DatabaseFaults.All.Contains(kind));
 
         // A few clusters meet their first fault while they form.
         var at =
             random.Next(10) == 0 ? FirstFaultAt * random.NextDouble() : FirstFaultAt + random.NextDouble();
-        var faults = DrawFaults(random, kinds, at, double.PositiveInfinity);
+        var faults = DrawFaults(random, KindsFor(hasWitness), at, double.PositiveInfinity);
         return new Scenario(randomSeed, size, hasWitness, isEncrypted, resumeSeconds, faults);
     }
 
@@ -211,6 +260,9 @@ internal sealed record Scenario(
 
     public override string ToString() =>
         $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasPartialWitness ? "some with" : HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
+
+    private static IEnumerable<FaultKind> KindsFor(bool hasWitness) =>
+        FaultKind.All.Where(kind => hasWitness || !DatabaseFaults.All.Contains(kind));
 
     private static List<FaultKind> Weighted(IEnumerable<FaultKind> kinds) =>
         [.. kinds.SelectMany(kind => Enumerable.Repeat(kind, kind.Weight))];

@@ -4,8 +4,7 @@ namespace Swim.FaultSimulation;
 
 /// <summary>
 /// Plays the scenarios of random seeds, as <see cref="RandomRuns"/> chooses them. It shrinks one that fails to the faults that matter, and
-/// reports their timeline. Beside SWIM_SEED, SWIM_FAULTS=2,5 plays only the faults with these numbers. SWIM_EXEMPTIONS=try plays each
-/// seed again without each exemption that it has used, and counts the failures.
+/// reports their timeline. Beside SWIM_SEED, SWIM_FAULTS=2,5 plays only the faults with these numbers.
 /// </summary>
 /// <param name="workloads">Each makes one workload of a run.</param>
 internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
@@ -16,14 +15,43 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
     /// <summary>Gives the scenario of a random seed.</summary>
     public Func<int, Scenario> Scenarios { get; init; } = Scenario.Of;
 
+    /// <summary>Adds to each scenario what only this workload needs.</summary>
+    public Func<Scenario, Scenario> Adapt { get; init; } = scenario => scenario;
+
+    /// <summary>Whether each schedule is changed so that it keeps the premises of one of the workloads' guarantees.</summary>
+    public bool KeepsPremises { get; init; }
+
+    public Simulator Of(RunKind kind) =>
+        new(workloads)
+        {
+            IsStrict = IsStrict,
+            Scenarios = randomSeed => Scenario.Of(kind, randomSeed),
+            Adapt = Adapt,
+            KeepsPremises = kind == RunKind.KeptPremises,
+        };
+
+    public Scenario ScenarioOf(int randomSeed)
+    {
+        var scenario = Adapt(Scenarios(randomSeed)) with { IsStrict = IsStrict };
+        var choices = new FaultRun(scenario, KeepsPremises ? workloads : [])
+            .Workloads.SelectMany(workload => workload.Guarantees)
+            .SelectMany(guarantee => guarantee.ChoicesIn(scenario))
+            .ToList();
+        return choices is [] ? scenario : scenario.Keeping(new Random(randomSeed ^ 0x69696969).Draw(choices));
+    }
+
     public void Play(int first, int last, [CallerMemberName] string test = "")
     {
         RunTotals totals = new();
-        var triesWithout = Environment.GetEnvironmentVariable("SWIM_EXEMPTIONS") == "try";
 
         try
         {
-            RandomRuns.Play(first, last, PlayOne, test);
+            RandomRuns.Play(
+                first,
+                last,
+                randomSeed => totals.Add(PlayOrShrink(randomSeed), randomSeed),
+                test
+            );
         }
         finally
         {
@@ -34,12 +62,6 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
         }
 
         totals.RequireFloors();
-
-        void PlayOne(int randomSeed)
-        {
-            var run = PlayOrShrink(randomSeed);
-            totals.Add(run, triesWithout ? exemption => FailsWithout(exemption, run.Scenario) : null);
-        }
     }
 
     /// <summary>Plays a scenario, and returns the run with its failure, if it has one.</summary>
@@ -100,14 +122,11 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
             $"SWIM_FAULTS is '{numbers}'. Write the numbers of faults with commas between them, such as 2,5, or 0 for none."
         );
 
-    private bool FailsWithout(Exemption exemption, Scenario scenario) =>
-        Record.Exception(new FaultRun(scenario, workloads) { Denied = exemption }.Play) is not null;
-
     private FaultRun PlayOrShrink(int randomSeed)
     {
         var isReplay = Environment.GetEnvironmentVariable("SWIM_SEED") is not null;
         var chosen = isReplay ? ChosenFaults() : null;
-        var scenario = Scenarios(randomSeed) with { IsStrict = IsStrict };
+        var scenario = ScenarioOf(randomSeed);
         var (run, failure) = Try(chosen is null ? scenario : scenario.With(chosen), keepsLogs: isReplay);
 
         if (isReplay)

@@ -26,25 +26,16 @@ internal sealed class Timeline(VirtualCluster cluster)
 
     public bool Has(Harm harm, double from, double to) => During(harm, from, to).Any();
 
-    /// <summary>Whether such a fault is in force, or has been within the last seconds.</summary>
-    public bool HasRecent(Harm harm, double seconds) => Has(harm, cluster.Seconds - seconds, cluster.Seconds);
-
-    /// <summary>The length of the longest stretch with such faults that touches this time. A break of up to <paramref name="gap"/> seconds does not end a stretch.</summary>
-    public double LongestStretch(Harm harm, double from, double to, double gap)
-    {
-        var longest = 0.0;
-        var begin = 0.0;
-        var end = double.NegativeInfinity;
-
-        foreach (var injected in During(harm, 0, to))
-        {
-            begin = injected.From > end + gap ? injected.From : begin;
-            end = Math.Max(end, Math.Min(injected.RecoveredAt, to));
-            longest = end + gap >= from ? Math.Max(longest, end - begin) : longest;
-        }
-
-        return longest;
-    }
+    /// <summary>The faults with any of these harms that have hit the path between two processes in this time.</summary>
+    public IEnumerable<InjectedFault> Between(
+        VirtualProcess one,
+        VirtualProcess other,
+        double from,
+        double to,
+        Harm harm = Harm.Hindrance
+    ) =>
+        During(harm, from, to)
+            .Where(fault => from <= fault.HindersUntil(one, other) && fault.Hits(one, other));
 
     public string Print(bool withDetails) =>
         string.Join(

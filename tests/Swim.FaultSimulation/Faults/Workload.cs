@@ -12,8 +12,14 @@ internal abstract class Workload(FaultRun run)
     /// <summary>Whether the feature works only with an encryption key.</summary>
     public virtual bool NeedsKey => false;
 
-    /// <summary>Whether the feature has got over the faults, which have all ended. The run continues until it has, for five minutes at most.</summary>
+    /// <summary>Whether the feature has got over the faults, which have all ended. The run continues until it has, up to <see cref="FaultRun.RecoveryDeadline"/>.</summary>
     public virtual bool HasRecovered => true;
+
+    /// <summary>Those of the feature's guarantees that have premises.</summary>
+    public virtual Guarantee[] Guarantees => [];
+
+    /// <summary>The longest time in which the feature did not work, in seconds; null if it has no such pauses.</summary>
+    public virtual double? LongestPause => null;
 
     /// <summary>What the run has exercised, which is read at its end.</summary>
     public virtual IEnumerable<Floor> Floors => [];

@@ -1,7 +1,7 @@
 namespace Swim.Features.Tests;
 
 /// <summary>All features in the same processes, where they share the messenger and its threads.</summary>
-public sealed class AllFeaturesSimulationTests
+public sealed class AllFeaturesSimulationTests() : SimulationTests(Simulator, seeds: 2)
 {
     private static readonly Simulator Simulator = new(
         run => new JobWorkload(run),
@@ -13,12 +13,12 @@ public sealed class AllFeaturesSimulationTests
         run => new KeyRingWorkload(run),
         run => new MessageWorkload(run),
         run => new MembershipWorkload(run)
-    );
+    )
+    {
+        Adapt = WorkerWorkload.WithFewInstances,
+    };
 
     [Fact]
     [Trait("Tier", "Slow")]
     public void All_features_keep_their_promises_together_under_faults() => Simulator.Play(1, 1);
-
-    [Fact, Trait("Tier", "Long")]
-    public void All_features_keep_their_promises_together_under_many_faults() => Simulator.Play(2, 6);
 }

@@ -1,14 +1,11 @@
 namespace Swim.Features.Tests;
 
 /// <summary>Membership, shared data and the rotation of keys in the fault simulation.</summary>
-public sealed class MembershipSimulationTests
+public sealed class MembershipSimulationTests() : SimulationTests(Simulator, seeds: 10)
 {
     private static readonly Simulator Simulator = new(run => new MembershipWorkload(run));
 
     [Fact]
     [Trait("Tier", "Slow")]
     public void Members_come_to_agree_under_faults() => Simulator.Play(1, 3);
-
-    [Fact, Trait("Tier", "Long")]
-    public void Members_come_to_agree_under_many_faults() => Simulator.Play(4, 30);
 }

@@ -79,7 +79,8 @@ internal sealed class MembershipWorkload : Workload
             case 6 or 7:
                 _queries.Add((machine.Process, machine.Ask("echo")));
                 break;
-            case 8 when !Run.Excuses(Exemptions.RotationApart, !Fleet.IsWhole || Now < 5):
+            // Premise 3: no rotation begins while a member is cut off.
+            case 8 when Fleet.IsWhole && Now >= 5:
                 Timeline.Tell($"{machine.Process} begins to rotate the keys");
                 ConfigureStoppedMachines(machine, machine.Rotate());
                 break;
@@ -202,8 +203,15 @@ internal sealed class MembershipWorkload : Workload
         );
         Cluster.Within(
             200,
-            () => all.TrueForAll(one => one.Hints.All(hint => hint.Kind == SwimHintKind.ClockBehind)),
+            () =>
+                all.TrueForAll(one =>
+                    one.Hints.All(hint => hint.Kind == SwimHintKind.ClockBehind || IsTrue(hint))
+                ),
             "A hint stays"
         );
+
+        // UDP stays blocked until the end of a run.
+        bool IsTrue(SwimHint hint) =>
+            hint.Kind == SwimHintKind.LostLink && Timeline.Has(Harm.NoDatagrams, Now, Now);
     }
 }

@@ -14,6 +14,17 @@ public sealed class SimulatorTests
         Assert.Empty(FaultKind.All.Except(drawn));
     }
 
+    [Theory]
+    [InlineData(RunKind.SingleFault)]
+    [InlineData(RunKind.KeptPremises)]
+    [InlineData(RunKind.AnyFaults)]
+    internal void Each_kind_of_run_has_every_fault_and_every_disturbance(RunKind kind)
+    {
+        var drawn = Enumerable.Range(1, 2000).SelectMany(seed => Scenario.Of(kind, seed).Faults);
+
+        Assert.Empty(FaultKind.All.Concat(Disturbances.All).Except(drawn.Select(fault => fault.Kind)));
+    }
+
     [Fact]
     public void A_disturbed_day_has_one_disturbance_and_every_kind_is_drawn()
     {

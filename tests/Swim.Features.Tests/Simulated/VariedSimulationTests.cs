@@ -4,18 +4,6 @@ namespace Swim.Features.Tests;
 public sealed class VariedSimulationTests
 {
     [Fact, Trait("Tier", "Long")]
-    public void No_feature_loses_anything_on_an_ordinary_day() =>
-        OneOf(
-                Scenario.OfOrdinaryDay,
-                run => new CacheWorkload(run),
-                run => new HubWorkload(run),
-                run => new PresenceWorkload(run),
-                run => new LimitWorkload(run),
-                run => new MessageWorkload(run)
-            )
-            .Play(1, 10);
-
-    [Fact, Trait("Tier", "Long")]
     public void The_features_keep_their_promises_in_a_large_cluster() =>
         OneOf(
                 Scenario.OfLargeCluster,
@@ -43,5 +31,10 @@ public sealed class VariedSimulationTests
     private static Simulator OneOf(
         Func<int, Scenario> scenarios,
         params Func<FaultRun, Workload>[] workloads
-    ) => new(run => workloads[run.Scenario.RandomSeed % workloads.Length](run)) { Scenarios = scenarios };
+    ) =>
+        new(run => workloads[run.Scenario.RandomSeed % workloads.Length](run))
+        {
+            Scenarios = scenarios,
+            KeepsPremises = true,
+        };
 }

@@ -85,7 +85,9 @@ internal static class LinkFaults
         return machine => side.Contains(machine) || (machine.Number >= firstNew && machine.Number % 2 == 0);
     }
 
-    public static void Cut(InjectedFault fault, Func<VirtualMachine, VirtualMachine, bool> isCut) =>
+    public static void Cut(InjectedFault fault, Func<VirtualMachine, VirtualMachine, bool> isCut)
+    {
+        fault.IsCut = isCut;
         fault.Keep(() =>
         {
             foreach (var from in fault.Cluster.Machines)
@@ -94,6 +96,7 @@ internal static class LinkFaults
                 fault.Cluster.Network.Cut([from.Number], [.. unreached.Select(to => to.Number)]);
             }
         });
+    }
 
     private static void LosePackets(InjectedFault fault)
     {

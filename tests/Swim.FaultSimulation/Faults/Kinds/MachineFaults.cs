@@ -12,7 +12,7 @@ internal static class MachineFaults
     );
     public static readonly FaultKind NoThreads = new(
         "no free thread",
-        Harm.Starvation,
+        Harm.Starvation | Harm.ThreadShortage,
         Durations.Short,
         ExhaustThreads
     );

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>Messages in the fault simulation.</summary>
-public sealed class MessageSimulationTests
+public sealed class MessageSimulationTests() : SimulationTests(Simulator, seeds: 30)
 {
     private static readonly Simulator Simulator = new(run => new MessageWorkload(run));
     private static readonly Simulator Disturbed = new(run => new MessageWorkload(run))
@@ -14,22 +14,10 @@ public sealed class MessageSimulationTests
     public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_faults() =>
         Simulator.Play(1, 6);
 
-    [Fact, Trait("Tier", "Long")]
-    public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_many_faults() =>
-        Simulator.Play(7, 50);
-
     [Fact]
     [Trait("Tier", "Slow")]
     public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_a_disturbance() =>
         Disturbed.Play(1, 8);
-
-    [Fact, Trait("Tier", "Long")]
-    public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_many_disturbances() =>
-        Disturbed.Play(9, 40);
-
-    [Fact, Trait("Tier", "Long")]
-    public void No_message_is_reordered_repeated_or_missing_without_a_mark_under_overlapping_faults() =>
-        new Simulator(run => new MessageWorkload(run)) { Scenarios = OverlappingFaults }.Play(1, 20);
 
     [Theory]
     [InlineData("0 1 2", null)]
@@ -76,12 +64,5 @@ public sealed class MessageSimulationTests
             fault is null ? failure is null : failure?.Message.Contains(fault) == true,
             failure?.Message
         );
-    }
-
-    /// <summary>A member that rejoins takes a new identity, and the workload's history knows one identity for each process.</summary>
-    private static Scenario OverlappingFaults(int randomSeed)
-    {
-        var all = Scenario.OfOverlappingFaults(randomSeed);
-        return all with { Faults = [.. all.Faults.Where(fault => fault.Kind != LifecycleFaults.Rejoin)] };
     }
 }

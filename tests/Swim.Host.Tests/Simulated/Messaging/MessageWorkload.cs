@@ -16,10 +16,16 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
 
     public override double Pace => 0.4;
 
+    public override Guarantee[] Guarantees => [Guarantee.LossIsMarked];
+
     public override IEnumerable<Floor> Floors =>
         [
             new("messages read", Seen(SwimMessageKind.Message), LeastMean: 600),
-            new("gaps", Seen(SwimMessageKind.Gap), IsTight && !Run.Scenario.IsOrdinaryDay ? 0.5 : 0),
+            new(
+                "gaps",
+                Seen(SwimMessageKind.Gap),
+                IsTight && Run.Scenario is { IsOrdinaryDay: false, HasTimes: false } ? 0.5 : 0
+            ),
         ];
 
     private List<Service> Serving =>
@@ -35,8 +41,9 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             return;
         }
 
-        var isForgetful = Run.Scenario.RandomSeed % 3 == 1 && !Run.Scenario.IsOrdinaryDay;
-        _history.ForgettableName = Run.Excuses(Exemptions.MessagesForgotten, isForgetful) ? Direct : null;
+        // A run that breaks premise 1 anyway lets its members forget each other within a partition.
+        var isForgetful = !Run.Promises(Guarantee.LossIsMarked);
+        _history.ForgettableName = isForgetful ? Direct : null;
         machine.Options = machine.Options with
         {
             Config = SwimConfig.Lan() with
@@ -131,17 +138,22 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
     /// <summary>A member that has left is not dialled, so only a member that stays is sure to get a farewell.</summary>
     private void RequireFarewells()
     {
-        var mayLackFarewells = Timeline
-            .During(~Harm.Replacement, 0, Now)
-            .Any(fault => !fault.Harm.HasFlag(Harm.NoDatagrams));
-
-        foreach (var service in mayLackFarewells ? [] : Serving)
+        foreach (var service in Serving)
         {
             foreach (var mark in service.Topic.Read.Where(one => one.Kind == SwimMessageKind.Vanished))
             {
                 var sender = Fleet.All.Single(one => one.Identity == mark.Sender);
                 Assert.True(
-                    Fleet.MayHaveEndedUntold(sender, service.Process),
+                    Fleet.MayHaveEndedUntold(sender, service.Process)
+                        || Timeline
+                            .Between(
+                                sender,
+                                service.Process,
+                                0,
+                                sender.EndedAt ?? Now,
+                                Harm.Hindrance & ~Harm.NoDatagrams
+                            )
+                            .Any(),
                     $"A graceful stop has left the mark of a crash: that of {sender} at {service.Process}."
                 );
             }

@@ -35,7 +35,7 @@ internal sealed class EventHistory(FaultRun run)
     public void Publish(VirtualProcess publisher, string name, byte[] payload)
     {
         var readers = run
-            .Fleet.Serving.Where(one => one.IsReady)
+            .Fleet.Serving.Where(one => one.IsReady && (one == publisher || !MayJoin(one, publisher)))
             .ToDictionary(one => one, one => one.Identity);
         publisher.Member.Writes.Publish(name, payload);
         _events[name] = new(name, payload.Length, publisher, Now, readers);
@@ -48,6 +48,10 @@ internal sealed class EventHistory(FaultRun run)
             CheckReaders(published);
         }
     }
+
+    /// <summary>R17.2: a member that is alone may join a publisher that is still looking for the cluster, and gets no events from that first sync.</summary>
+    private static bool MayJoin(VirtualProcess reader, VirtualProcess publisher) =>
+        reader.Machine.Sees([]) && publisher.Machine.Sees([]);
 
     /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
     private void CheckAge(VirtualProcess reader, Publication published)
@@ -63,6 +67,12 @@ internal sealed class EventHistory(FaultRun run)
         }
     }
 
+    /// <summary>The content of a long event comes only over TCP, and only in the minute in which the event is fresh.</summary>
+    private bool NeedsMissingTcp(Publication published, VirtualProcess reader) =>
+        published.Length > 1100
+        && run.Timeline.During(Harm.BrokenTcp, published.At + 45, published.At + 60)
+            .Any(fault => fault.Hits(published.Publisher, reader));
+
     private void CheckReaders(Publication published)
     {
         foreach (var (reader, identity) in published.Readers)
@@ -73,15 +83,18 @@ internal sealed class EventHistory(FaultRun run)
                 .ToList();
             var hasStayed =
                 LeftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
-            var hadFault = run.Timeline.Has(
-                WriteHistory.Faults,
-                published.At - 40,
-                published.At + WriteHistory.SpreadSeconds
-            );
+            var isDisturbed =
+                run.IsDisturbed(
+                    published.Publisher,
+                    reader,
+                    published.At,
+                    published.At + WriteHistory.SpreadSeconds,
+                    WriteHistory.SpreadSeconds
+                ) || NeedsMissingTcp(published, reader);
 
             Assert.True(
                 lengths.SequenceEqual([published.Length])
-                    || (lengths is [] && (!hasStayed || run.Excuses(Exemptions.EventsInFaults, hadFault))),
+                    || (lengths is [] && (!hasStayed || (isDisturbed && !run.Scenario.IsOrdinaryDay))),
                 $"Lost event: {reader} got {published}, {lengths.Count} times"
             );
         }

@@ -82,7 +82,11 @@ internal sealed class ReadinessChecker
 
     private void Check()
     {
-        if (_process.Member.Life.Now.Stage == LifeStage.Ready && !_all.Exists(one => one.HasGivenUp))
+        if (
+            _process.Member.Life.Now.Stage == LifeStage.Ready
+            && !_all.Exists(one => one.HasGivenUp)
+            && _run.Promises(Guarantee.WritesSurvive)
+        )
         {
             Assert.True(
                 _missing.Count == 0 || !_met.Any(one => one.IsRunning),

@@ -1,16 +1,16 @@
 namespace Swim.Host.Tests.Simulated.Sharing;
 
 /// <summary>The guarantee of the shared state in the fault simulation. A write may be lost only by what has happened to the members that had it.</summary>
-public sealed class StateSimulationTests
+public sealed class StateSimulationTests() : SimulationTests(Simulator, seeds: 35)
 {
     private static readonly Simulator Lifecycle = new(WithoutBulk)
     {
         Scenarios = randomSeed => Vary(Scenario.OfLifecycle(randomSeed)),
     };
 
-    private static readonly Simulator Faulty = new(WithoutBulk)
+    private static readonly Simulator Simulator = new(WithoutBulk)
     {
-        Scenarios = randomSeed => Vary(Scenario.Of(randomSeed)) with { AwaitsReadiness = true },
+        Adapt = scenario => Vary(scenario) with { AwaitsReadiness = true },
     };
 
     private static readonly Simulator Disturbed = new(WithBulk)
@@ -28,9 +28,6 @@ public sealed class StateSimulationTests
 
     [Fact, Trait("Tier", "Long")]
     public void R17_8_many_starts_and_stops_lose_nothing() => Lifecycle.Play(9, 150);
-
-    [Fact, Trait("Tier", "Long")]
-    public void R17_6_faults_lose_only_what_the_affected_members_had() => Faulty.Play(1, 100);
 
     [Fact, Trait("Tier", "Long")]
     public void R17_7_one_disturbance_loses_nothing() => Disturbed.Play(1, 40);

@@ -37,6 +37,8 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
 
     public override double Pace => 1;
 
+    public override Guarantee[] Guarantees => [Guarantee.WritesSurvive];
+
     public override IEnumerable<Floor> Floors =>
         [
             new("keys of shared state", _history.Keys.Count, LeastMean: 15),
@@ -170,27 +172,20 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
 
         if (
             occurred is { Kind: SwimEventKind.MemberDown, After.HasLeft: false }
-            && _events.LeftAt.TryGetValue(occurred.Identity, out var leftAt)
+            && _events.LeftAt.ContainsKey(occurred.Identity)
         )
         {
-            Require(
-                false,
-                $"Failed stop: {process} takes the leave of {occurred.Identity} for a failure",
-                since: leftAt
-            );
+            Require(false, $"Failed stop: {process} takes the leave of {occurred.Identity} for a failure");
         }
     }
 
-    /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
-    private void Require(bool holds, string failure, double? since = null)
+    /// <summary>
+    /// A warning or a missed leave shows that a timer has run out, which the manual rules out only on an ordinary day and before the first fault.
+    /// The failure is thrown later, because the member catches what its callbacks throw.
+    /// </summary>
+    private void Require(bool holds, string failure)
     {
-        if (
-            !holds
-            && !Run.Excuses(
-                Exemptions.EventsInFaults,
-                Timeline.Has(WriteHistory.Faults, (since ?? Now) - 40, Now)
-            )
-        )
+        if (!holds && (Run.Scenario.IsOrdinaryDay || !Timeline.Has(WriteHistory.Faults, 0, Now)))
         {
             Cluster.After(0, () => Assert.Fail(failure));
         }

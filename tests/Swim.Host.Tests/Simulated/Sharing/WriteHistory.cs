@@ -93,7 +93,7 @@ internal sealed class WriteHistory(FaultRun run)
         )
         {
             Assert.True(
-                IsExcused(write),
+                MayBeMissing(write),
                 $"{(Holders.Survives(write) ? "Late" : "Lost")} write: {reader} has {held?.ToString() ?? "nothing"} in place of {write}"
             );
         }
@@ -124,23 +124,17 @@ internal sealed class WriteHistory(FaultRun run)
                 )
             : [];
 
-    private bool WasBehindFirewall(VirtualProcess writer) =>
-        writer.EndedAt is { } end
-        && !writer.Events.Exists(one => one.Kind == SwimEventKind.MemberUp)
-        && (
-            run.Timeline.Has(Harm.ForgedEnd, writer.StartedAt, end)
-            || (
-                run.Timeline.Has(Harm.NoDatagrams, writer.StartedAt, end)
-                && run.Timeline.Has(Harm.BrokenTcp, writer.StartedAt, end)
-            )
-        );
+    /// <summary>Without premise 2, a writer can take all its seeds for ended, and so itself for the last member.</summary>
+    private bool MayLookLast(VirtualProcess writer) =>
+        !run.Promises(Guarantee.WritesSurvive)
+        && !writer.IsRunning
+        && !writer.Events.Exists(one => one.Kind == SwimEventKind.MemberUp);
 
     private bool IsDelayed(double since) => run.Timeline.Has(Faults, since - AftermathSeconds, Now);
 
     /// <summary>A write that still exists may be late during faults. One that no longer exists is judged by the ends of the members that had it.</summary>
-    private bool IsExcused(Write write) =>
+    private bool MayBeMissing(Write write) =>
         Holders.Survives(write)
             ? !IsSettled && IsDelayed(Now)
-            : run.Excuses(Exemptions.UnconfirmedData, Holders.MayBeLost(write))
-                || run.Excuses(Exemptions.SeedsLookClosed, WasBehindFirewall(write.Writer));
+            : !run.Scenario.IsOrdinaryDay && (Holders.MayBeLost(write) || MayLookLast(write.Writer));
 }

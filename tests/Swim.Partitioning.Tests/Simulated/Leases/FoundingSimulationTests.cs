@@ -38,5 +38,10 @@ public sealed class FoundingSimulationTests
     }
 
     private static Simulator Create(bool isStrict) =>
-        new(run => new FoundingWorkload(run)) { Scenarios = Scenario.OfFounding, IsStrict = isStrict };
+        new(run => new FoundingWorkload(run))
+        {
+            Scenarios = Scenario.OfFounding,
+            IsStrict = isStrict,
+            KeepsPremises = true,
+        };
 }

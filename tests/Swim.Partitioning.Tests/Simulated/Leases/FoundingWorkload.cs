@@ -6,6 +6,12 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// </summary>
 internal sealed class FoundingWorkload : Workload
 {
+    // These runs test how many instances may start apart, so premise 3 gives way to the exact rule.
+    private static readonly Guarantee OneLease = Guarantee.RunsInOrder with
+    {
+        Needs = Guarantee.RunsInOrder.Needs & ~Premise.NoStartApart,
+    };
+
     private readonly VirtualJob _job;
     private readonly bool _hasOtherService;
     private readonly double _addsAt;
@@ -25,6 +31,8 @@ internal sealed class FoundingWorkload : Workload
 
     public override bool HasRecovered =>
         !Fleet.Running.Exists(one => IsInstance(one.Machine)) || _job.History.Count(IsUnderWay) == 1;
+
+    public override Guarantee[] Guarantees => [OneLease];
 
     public override void Prepare(VirtualMachine machine)
     {
@@ -54,21 +62,45 @@ internal sealed class FoundingWorkload : Workload
 
     public override void Work() { }
 
-    public override void Finish()
-    {
-        var overlaps = new LeaseOverlaps(Run)
-        {
-            IsInstance = one => IsInstance(one.Machine),
-            AddedAt = _addsAt,
-        };
-        new JobHistory(Run, overlaps).Check(_job.History);
-    }
+    public override void Finish() =>
+        new JobHistory(Run) { AreExclusive = HaveOneLease, AreOrdered = HaveOneLease }.Check(_job.History);
 
     private static Dictionary<string, string> TagsOf(string service) => new() { ["instance-of"] = service };
 
     private static bool IsUnderWay(VirtualRun run) => run.EndedAt is null;
 
     private bool IsInstance(VirtualMachine machine) => !_hasOtherService || machine.Number % 2 == 1;
+
+    private bool HaveOneLease(VirtualRun earlier, VirtualRun later) =>
+        Run.Promises(OneLease)
+        && (
+            Run.Scenario.HasWitness
+            || !Timeline
+                .During(
+                    Harm.Silence,
+                    Math.Min(earlier.EndedAt ?? later.BeganAt, later.BeganAt) - 26,
+                    later.BeganAt
+                )
+                .Any(silence => HaveEnoughStarted(silence, [earlier.Process, later.Process], later.BeganAt))
+        );
+
+    /// <summary>R22.5: whether instances have started during a partition, and have found enough others by this time to begin a second lease.</summary>
+    private bool HaveEnoughStarted(InjectedFault silence, VirtualProcess[] holders, double time)
+    {
+        var running = Fleet.RunningAt(time).FindAll(one => IsInstance(one.Machine));
+        var newcomers = Fleet.All.FindAll(one => one.StartedAt >= silence.From - 3 && one.StartedAt <= time);
+
+        // A job that is added during the fault has no voters yet, so each new instance counts for its side.
+        if (_addsAt > silence.From - 13 && newcomers.Exists(one => IsInstance(one.Machine)))
+        {
+            return true;
+        }
+
+        var areEnough = Run.Scenario.IsStrict
+            ? 2 * running.Count(newcomers.Contains) > running.Count
+            : newcomers.Count > 1 || _hasOtherService;
+        return (areEnough || silence.HidesSeeds) && holders.Any(newcomers.Contains);
+    }
 
     private void AddJob(VirtualProcess process)
     {

@@ -1,16 +1,13 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.1 to R22.7, R24.2: a job with a lease in the fault simulation.</summary>
-public sealed class JobSimulationTests
+public sealed class JobSimulationTests() : SimulationTests(Simulator, seeds: 40)
 {
     private static readonly Simulator Simulator = new(run => new JobWorkload(run));
 
     [Fact]
     [Trait("Tier", "Slow")]
     public void Runs_neither_overlap_nor_repeat_nor_stop_under_faults() => Simulator.Play(1, 24);
-
-    [Fact, Trait("Tier", "Long")]
-    public void Runs_neither_overlap_nor_repeat_nor_stop_under_many_faults() => Simulator.Play(25, 150);
 
     [Theory]
     [InlineData(4, 2, 5, null)]

@@ -12,7 +12,7 @@ internal sealed class JobWorkload : Workload
     public JobWorkload(FaultRun run)
         : base(run)
     {
-        _watch = new HolderWatch(run, new TakeoverTimes(run), "the job");
+        _watch = new HolderWatch(run, "the job");
         _isScheduled = Random.Next(2) == 0;
         var options = new ClusterJobOptions
         {
@@ -35,6 +35,10 @@ internal sealed class JobWorkload : Workload
 
     public override bool HasRecovered => Job.Holders is [_] && Job.Runners.Length <= 1 && HasRunSinceFaults;
 
+    public override Guarantee[] Guarantees => [Guarantee.OneHolder, Guarantee.RunsInOrder];
+
+    public override double? LongestPause => _watch.LongestPause;
+
     public override IEnumerable<Floor> Floors =>
         [
             new(
@@ -54,7 +58,6 @@ internal sealed class JobWorkload : Workload
     public override void Work() =>
         _watch.Observe(
             Fleet.Running.Find(one => one.IsAvailable && (Leads(one) || one.Job!.Active is not null))
-                ?? Fleet.Running.Find(LacksThreadToBegin)
         );
 
     public override void Finish()
@@ -62,11 +65,4 @@ internal sealed class JobWorkload : Workload
         Work();
         new JobHistory(Run).Check(Job.History);
     }
-
-    /// <summary>R20.15: a process that has won the lease needs a thread before its job learns of that.</summary>
-    private bool LacksThreadToBegin(VirtualProcess process) =>
-        Run.Excuses(
-            Exemptions.ThreadShortage,
-            process is { IsAvailable: true, Scheduler.LacksThreads: true, Job.Lease.Status.Number: not null }
-        );
 }

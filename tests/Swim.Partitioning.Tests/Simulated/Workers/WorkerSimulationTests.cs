@@ -1,14 +1,14 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.14: keyed workers in the fault simulation.</summary>
-public sealed class WorkerSimulationTests
+public sealed class WorkerSimulationTests() : SimulationTests(Simulator, seeds: 5)
 {
-    private static readonly Simulator Simulator = new(run => new WorkerWorkload(run));
+    private static readonly Simulator Simulator = new(run => new WorkerWorkload(run))
+    {
+        Adapt = WorkerWorkload.WithFewInstances,
+    };
 
     [Fact]
     [Trait("Tier", "Slow")]
     public void Each_key_has_one_worker_under_faults() => Simulator.Play(1, 3);
-
-    [Fact, Trait("Tier", "Long")]
-    public void Each_key_has_one_worker_under_many_faults() => Simulator.Play(4, 15);
 }

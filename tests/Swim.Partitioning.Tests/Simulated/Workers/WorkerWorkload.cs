@@ -5,7 +5,6 @@ internal sealed class WorkerWorkload : Workload
 {
     private const int Keys = 12;
 
-    private readonly LeaseOverlaps _overlaps;
     private readonly VirtualWorkers _workers;
     private readonly List<(WorkerRun Earlier, WorkerRun Later)> _conflicts = [];
     private readonly Dictionary<string, HolderWatch> _watches;
@@ -13,8 +12,6 @@ internal sealed class WorkerWorkload : Workload
     public WorkerWorkload(FaultRun run)
         : base(run)
     {
-        _overlaps = new LeaseOverlaps(run);
-        var times = new TakeoverTimes(run);
         _workers = new VirtualWorkers(Cluster, Keys)
         {
             CancelSeconds = _ => 2 * Random.NextDouble(),
@@ -23,7 +20,7 @@ internal sealed class WorkerWorkload : Workload
         _workers.Log.OnLog = entry => Timeline.TellDetail($"  {entry.Message}");
         _watches = _workers.Keys.ToDictionary(
             key => key,
-            key => new HolderWatch(run, times, $"the worker of {key}")
+            key => new HolderWatch(run, $"the worker of {key}")
         );
     }
 
@@ -31,8 +28,19 @@ internal sealed class WorkerWorkload : Workload
 
     public override bool HasRecovered => _workers.Running.Count() == Keys && _workers.AreAllRunning;
 
+    public override Guarantee[] Guarantees => [Guarantee.OneHolder, Guarantee.RunsInOrder];
+
+    public override double? LongestPause => _watches.Values.Max(watch => watch.LongestPause);
+
     public override IEnumerable<Floor> Floors =>
         [new("runs of workers", _workers.History.Count, LeastMean: 5)];
+
+    /// <summary>Dozens of instances with 256 leases each would make one run take minutes.</summary>
+    public static Scenario WithFewInstances(Scenario scenario) =>
+        scenario with
+        {
+            Faults = [.. scenario.Faults.Where(one => one.Kind != LifecycleFaults.MassScaleIn)],
+        };
 
     public override void Attach(VirtualProcess process) => _workers.Attach(process);
 
@@ -43,7 +51,7 @@ internal sealed class WorkerWorkload : Workload
             var worker = _workers.Running.FirstOrDefault(one =>
                 one.Occasion.Key == key && one.Process.IsAvailable
             );
-            watch.Observe(worker?.Process ?? FindStarved(key));
+            watch.Observe(worker?.Process);
         }
     }
 
@@ -53,36 +61,15 @@ internal sealed class WorkerWorkload : Workload
 
         foreach (var (earlier, later) in _conflicts)
         {
-            var isOrdered = later.Occasion.HolderNumber > earlier.Occasion.HolderNumber;
-            var isAllowed = isOrdered
-                ? _overlaps.AllowsLateEnd(
-                    earlier.Process,
-                    later.BeganAt,
-                    earlier.CancelledAt ?? earlier.EndedAt
-                )
-                : Run.Excuses(
-                    Exemptions.ClockBehind,
-                    earlier.EndedAt <= later.BeganAt
-                        && Timeline.Has(Harm.WrongClock, earlier.BeganAt, later.BeganAt)
-                );
             Assert.True(
-                isAllowed
-                    || _overlaps.AllowsTwoHolders(
-                        earlier.Process,
-                        later.Process,
-                        Math.Min(earlier.EndedAt ?? later.BeganAt, later.BeganAt),
-                        later.BeganAt
-                    ),
-                $"Two workers overlap, or the number does not grow: {earlier}, and {later}"
+                earlier.EndedAt <= later.BeganAt || !Run.Promises(Guarantee.OneHolder),
+                $"Two workers overlap: {earlier}, and {later}"
+            );
+            Assert.True(
+                later.Occasion.HolderNumber > earlier.Occasion.HolderNumber
+                    || !Run.Promises(Guarantee.RunsInOrder),
+                $"The number does not grow: {earlier}, and {later}"
             );
         }
     }
-
-    /// <summary>An instance whose pool is starved keeps the keys whose workers wait for a thread.</summary>
-    private VirtualProcess? FindStarved(string key) =>
-        !_workers.Running.Any(one => one.Occasion.Key == key)
-        && Fleet.Running.Find(one => one.Scheduler.IsPoolStarved) is { } starved
-        && Run.Excuses(Exemptions.StarvedWorker, applies: true)
-            ? starved
-            : null;
 }

@@ -50,7 +50,7 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
         {
             foreach (var source in sources.Where(one => !one.Ring.IsStopping && !ring.IsStopping))
             {
-                RequireAll(ring, source.Entries, ring.StartedAt, "after its first exchange");
+                RequireAll(ring, source.Ring, source.Entries, ring.StartedAt, "after its first exchange");
             }
         }
 
@@ -77,7 +77,7 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
 
     public override void Ended(VirtualProcess process)
     {
-        if (process.StoppingSince is not { } since)
+        if (process is not { StoppingSince: { } since, HasEndedInOrder: true })
         {
             return;
         }
@@ -87,7 +87,7 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
 
         foreach (var heir in OldPeersOf(ring).Where(other => other.StartedAt < since - 5))
         {
-            RequireAll(heir, ring.Replica.Entries, since, $"after the stop of {ring}");
+            RequireAll(heir, ring, ring.Replica.Entries, since, $"after the stop of {ring}");
         }
     }
 
@@ -152,22 +152,17 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
 
     private Guid DrawId() => new(Random.Next(), 0, 0, new byte[8]);
 
-    private void RequireAll(VirtualKeyRing ring, IEnumerable<KeyRingEntry> entries, double since, string when)
+    private void RequireAll(
+        VirtualKeyRing ring,
+        VirtualKeyRing source,
+        IEnumerable<KeyRingEntry> entries,
+        double since,
+        string when
+    )
     {
         var missing = KeyRingHistory.FindMissing(ring, entries);
         Assert.True(
-            missing is null
-                || Run.Excuses(
-                    Exemptions.KeyRingOutage,
-                    Timeline.Has(Harm.Outage, since - RecoverySeconds, Now)
-                )
-                || Run.Excuses(Exemptions.SlowFallback, Timeline.Has(Harm.BrokenTcp, since - 7, Now))
-                || Run.Excuses(
-                    Exemptions.ThreadShortage,
-                    Timeline
-                        .During(Harm.Starvation, since - 3, Now)
-                        .Any(one => one.Kind == MachineFaults.NoThreads)
-                ),
+            missing is null || Run.IsDisturbed(ring.Process, source.Process, since, Now, RecoverySeconds),
             $"An entry is missing {when}: {ring} lacks {missing}."
         );
     }
@@ -207,7 +202,7 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
         {
             foreach (var peer in peers.Where(other => !other.IsStopping && !ring.IsStopping))
             {
-                RequireAll(peer, [entry], began, $"when the change at {ring} returns");
+                RequireAll(peer, ring, [entry], began, $"when the change at {ring} returns");
             }
         }
     }
@@ -219,10 +214,9 @@ internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
         _watches.Add(() =>
         {
             var isOver = lookup.IsCompletedSuccessfully || !ring.Process.IsRunning;
-            var isInTime =
-                isOver
-                || Now < began + 2.1
-                || Run.Excuses(Exemptions.KeyRingStarved, Now < ring.Process.Scheduler.HeldUpUntil + 0.1);
+
+            // The timeout runs on the thread pool.
+            var isInTime = isOver || Now < Math.Max(began + 2, ring.Process.Scheduler.HeldUpUntil) + 0.1;
             Assert.True(isInTime, $"A request waits for more than two seconds at {ring}.");
             return isOver;
         });

@@ -23,10 +23,13 @@ internal sealed class PresenceHistory(Func<double> now)
     /// <summary>How often an instance had to show a user, and did.</summary>
     public int Kept { get; private set; }
 
-    /// <summary>Whether an exception of the manual allows an instance to be behind now.</summary>
-    public Func<object, bool> MayLag { get; init; } = _ => false;
+    /// <summary>How often an instance did not have to show a user who was there, because of a fault between the two instances.</summary>
+    public int LeftOpen { get; private set; }
 
-    /// <summary>Whether an exception allows an instance to keep users even beyond the time for a lost instance.</summary>
+    /// <summary>Whether an instance may not know yet how a stay at another instance stands.</summary>
+    public Func<object, Stay, bool> MayLag { get; init; } = (_, _) => false;
+
+    /// <summary>Whether an instance may keep users even beyond the time for a lost instance.</summary>
     public Func<object, bool> MayKeepUsers { get; init; } = _ => false;
 
     public Stay Begin(object instance, string group, string user, string? data)
@@ -55,8 +58,7 @@ internal sealed class PresenceHistory(Func<double> now)
         }
         else if (
             change.Kind == SwimPresenceChangeKind.Left
-            && _stays[key].Exists(IsSurelyShown)
-            && !MayLag(instance)
+            && _stays[key].Exists(stay => IsSurelyShown(stay) && !MayLag(instance, stay))
         )
         {
             Fault ??= $"A user flickers at {instance}: {key}.";
@@ -73,12 +75,8 @@ internal sealed class PresenceHistory(Func<double> now)
             var fault =
                 shown is not null != isTold
                     ? "It shows a user otherwise than it has reported"
-                    : BrokenUnderAnyFault(instance, shown, stays);
-
-            if (fault is null && BrokenWithoutFault(shown, key.User, stays) is { } lag && !MayLag(instance))
-            {
-                fault = lag;
-            }
+                    : BrokenUnderAnyFault(instance, shown, stays)
+                        ?? BrokenOnSoundPath(instance, shown, key.User, stays);
 
             if (fault is not null)
             {
@@ -100,9 +98,10 @@ internal sealed class PresenceHistory(Func<double> now)
         return isLongGone && !MayKeepUsers(instance) ? "It keeps a user who is long gone" : null;
     }
 
-    private string? BrokenWithoutFault(SwimPresentUser? shown, string user, List<Stay> stays)
+    private string? BrokenOnSoundPath(object instance, SwimPresentUser? shown, string user, List<Stay> stays)
     {
-        var isPromised = stays.Exists(IsSurelyShown);
+        var isPromised = stays.Exists(stay => IsSurelyShown(stay) && !MayLag(instance, stay));
+        LeftOpen += !isPromised && stays.Exists(IsSurelyShown) ? 1 : 0;
 
         if (shown is null)
         {
@@ -111,7 +110,7 @@ internal sealed class PresenceHistory(Func<double> now)
 
         Kept += isPromised ? 1 : 0;
 
-        if (!stays.Exists(stay => stay.EndedAt > now() - LeaveDelay - Spread))
+        if (!stays.Exists(stay => stay.EndedAt > now() - LeaveDelay - Spread || MayLag(instance, stay)))
         {
             return "It still shows a user";
         }
@@ -122,7 +121,10 @@ internal sealed class PresenceHistory(Func<double> now)
             open.Count,
             open.FindLast(stay => stay.Data is not null)?.Data
         );
-        return open.Count > 0 && stays.TrueForAll(IsSettled) && shown != expected
+        return
+            open.Count > 0
+            && shown != expected
+            && stays.TrueForAll(stay => IsSettled(stay) && !MayLag(instance, stay))
             ? $"It has wrong details, {shown} in place of {expected}"
             : null;
     }

@@ -3,16 +3,13 @@ using Swim.Web;
 namespace Swim.Web.Tests.Simulated;
 
 /// <summary>R28: presence in the fault simulation.</summary>
-public sealed class PresenceSimulationTests
+public sealed class PresenceSimulationTests() : SimulationTests(Simulator, seeds: 22)
 {
     private static readonly Simulator Simulator = new(run => new PresenceWorkload(run));
 
     [Fact]
     [Trait("Tier", "Slow")]
     public void Instances_show_the_users_who_are_there_under_faults() => Simulator.Play(1, 4);
-
-    [Fact, Trait("Tier", "Long")]
-    public void Instances_show_the_users_who_are_there_under_many_faults() => Simulator.Play(5, 80);
 
     [Fact]
     [Trait("Tier", "Slow")]

@@ -8,9 +8,6 @@ internal sealed class PresenceWorkload : Workload
     // The copies of lost instances end after ten seconds, and their users leave five seconds later.
     private const double RecoverySeconds = 18;
 
-    // An instance that stops while its channels are changing to datagrams can look like a lost one.
-    private const double FallbackSeconds = 6 + RecoverySeconds;
-
     // R28.3: the periodic request repairs a lost batch.
     private const double RepairSeconds = 7;
 
@@ -20,9 +17,9 @@ internal sealed class PresenceWorkload : Workload
     private readonly Dictionary<VirtualProcess, VirtualPresence> _instances = [];
     private readonly List<Client> _clients = [];
     private readonly Dictionary<string, double> _dataSetAt = [];
+    private readonly Dictionary<VirtualProcess, double> _batchLostAt = [];
     private readonly int _crowdSize;
     private double _lastConnectedAt;
-    private double _batchLostAt = double.NegativeInfinity;
     private int _lostBatches;
 
     public PresenceWorkload(FaultRun run)
@@ -37,18 +34,14 @@ internal sealed class PresenceWorkload : Workload
 
     public override double Pace => 0.4;
 
-    public override bool HasRecovered => Now > Run.CalmSince + RecoverySeconds + 5;
+    public override bool HasRecovered => Now > Run.CalmSince + Run.Recovery(RecoverySeconds) + 5;
 
-    /// <summary>The batches that were kept for the other side arrive first, and can still have a user who has left.</summary>
-    private bool HasJustHealed =>
-        Run.Excuses(
-            Exemptions.PresenceOutage,
-            Timeline.During(Harm.Silence, Now - 7, Now).Any(one => one.Until < Now)
-        );
+    public override Guarantee[] Guarantees => [Guarantee.NewestData];
 
     public override IEnumerable<Floor> Floors =>
         [
             new("promised answers of presence", _history.Kept, LeastMean: 2000),
+            new("answers that a fault left open", _history.LeftOpen, LeastMean: 0),
             new("lost batches", _lostBatches, Run.Scenario.IsOrdinaryDay ? 0 : 0.3),
         ];
 
@@ -120,7 +113,7 @@ internal sealed class PresenceWorkload : Workload
         Timeline.Tell($"{instance} loses a batch");
         MoveClients(instance.Process);
         instance.LoseBatch();
-        _batchLostAt = Now;
+        _batchLostAt[instance.Process] = Now;
         _lostBatches++;
     }
 
@@ -143,33 +136,31 @@ internal sealed class PresenceWorkload : Workload
         }
     }
 
-    /// <summary>R28.7: an instance does not count its own pause, so the time for a lost instance can begin at the end of that pause.</summary>
+    /// <summary>R28.7: the time for a lost instance begins anew after a pause, and the batches that a partition has held up can have a user who has left.</summary>
     private bool MayKeepUsers(object instance) =>
-        HasJustHealed
-        || Run.Excuses(
-            Exemptions.PresenceOutage,
-            Timeline
-                .During(Harm.Silence, Now - RecoverySeconds, Now)
-                .Any(one =>
-                    one.Kind == ProcessFaults.Pause
-                    && one.Victims.Contains(((VirtualPresence)instance).Process)
-                )
-        );
+        !Run.Scenario.HasTimes
+        || Timeline.During(Harm.Silence, Now - RecoverySeconds, Now).Any(one => one.Until < Now);
 
-    private bool MayLag(object instance)
+    private bool MayLag(object instance, PresenceHistory.Stay stay)
     {
-        var process = ((VirtualPresence)instance).Process;
-        var startedAt = process.StartedAt;
-        var brokenTcp = Timeline.During(Harm.BrokenTcp, Now - FallbackSeconds, Now);
-        return Now < _batchLostAt + RepairSeconds + PresenceHistory.LeaveDelay
-            || Run.Excuses(Exemptions.PresenceOutage, Timeline.HasRecent(Harm.Outage, RecoverySeconds))
-            || Run.Excuses(
-                Exemptions.SlowFallback,
-                brokenTcp.Any(one => Math.Max(one.From, Fleet.All[^1].StartedAt) > Now - FallbackSeconds)
+        var (reader, writer) = (
+            ((VirtualPresence)instance).Process,
+            ((VirtualPresence)stay.Instance).Process
+        );
+        var changedUntil = Math.Min(Now, stay.EndedAt + PresenceHistory.LeaveDelay + 2);
+
+        // R28.6: a new instance takes over from all others the users who have just left.
+        var hasInherited = stay.EndedAt < Now && Now < reader.StartedAt + 2 + PresenceHistory.LeaveDelay;
+        return (hasInherited ? Fleet.All : [reader]).Exists(one =>
+                Run.IsDisturbed(one, writer, Now, changedUntil, RecoverySeconds)
             )
-            || Run.Excuses(Exemptions.PresenceNewcomer, Now < startedAt + 2 && _lastConnectedAt > startedAt)
+            || (
+                _batchLostAt.TryGetValue(writer, out var lostAt)
+                && Now < lostAt + RepairSeconds + PresenceHistory.LeaveDelay
+            )
+            || (Now < reader.StartedAt + 2 && _lastConnectedAt > reader.StartedAt)
             || Fleet.All.Exists(one =>
-                one.StoppingSince > Now - PresenceHistory.LeaveDelay && Fleet.MayHaveEndedUntold(one, process)
+                one.StoppingSince > Now - PresenceHistory.LeaveDelay && Fleet.MayHaveEndedUntold(one, reader)
             );
     }
 
@@ -201,13 +192,7 @@ internal sealed class PresenceWorkload : Workload
     {
         var last = _dataSetAt.GetValueOrDefault(user, double.NegativeInfinity);
 
-        if (
-            Random.Next(2) == 0
-            || Run.Excuses(
-                Exemptions.PresenceDataAtOnce,
-                Now < last + 3 || Timeline.Has(Harm.WrongClock, 0, Now)
-            )
-        )
+        if (Random.Next(2) == 0 || Now < last + 3 || !Run.Promises(Guarantee.NewestData))
         {
             return null;
         }

@@ -1,7 +1,7 @@
 namespace Swim.Web.Tests.Simulated;
 
 /// <summary>R27.1, R27.3, R27.4, R27.5: rate limits in the fault simulation.</summary>
-public sealed class LimitSimulationTests
+public sealed class LimitSimulationTests() : SimulationTests(Simulator, seeds: 18)
 {
     private static readonly Simulator Simulator = new(run => new LimitWorkload(run));
     private static readonly Simulator Queues = new(run => new QueueWorkload(run));
@@ -9,10 +9,6 @@ public sealed class LimitSimulationTests
     [Fact]
     [Trait("Tier", "Slow")]
     public void A_key_is_granted_its_limit_and_no_more_than_the_bound_under_faults() => Simulator.Play(1, 6);
-
-    [Fact, Trait("Tier", "Long")]
-    public void A_key_is_granted_its_limit_and_no_more_than_the_bound_under_many_faults() =>
-        Simulator.Play(7, 60);
 
     [Fact]
     [Trait("Tier", "Slow")]

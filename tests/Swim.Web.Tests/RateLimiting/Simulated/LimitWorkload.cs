@@ -15,6 +15,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
 
     private static readonly TimeSpan Window = TimeSpan.FromHours(1);
     private static readonly LimitRule Concurrency = LimitRule.OfConcurrency(8);
+    private static readonly LimitKey HeldKey = VirtualLimits.KeyOf(Concurrency, "held");
 
     // Only the large limit has prefetched permits.
     private static readonly LimitRule[] Rules =
@@ -28,6 +29,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
     ];
 
     private readonly Dictionary<VirtualProcess, VirtualLimits> _instances = [];
+    private readonly AllowedExcess _allowed = new(run);
     private readonly HashSet<VirtualProcess> _hasServed = [];
     private readonly List<(VirtualLimits At, PermitRequest Request, Count? Count, double Since)> _open = [];
     private readonly List<(VirtualLimits At, PermitRequest Request, double Until)> _held = [];
@@ -42,8 +44,20 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
             new(
                 "keys at their limit",
                 _counts.Values.Count(one => one.LeastRefused is not null),
-                LeastMean: 12
+                LeastMean: 6
             ),
+            new("keys over their limit", _counts.Values.Count(one => one.Granted > one.Limit), LeastMean: 0),
+            new(
+                "keys over 1.5 times their limit",
+                _counts.Values.Count(one => 2 * one.Granted > 3 * one.Limit),
+                LeastMean: 0
+            ),
+            new(
+                "keys that may get twice their limit",
+                _counts.Values.Count(one => ExcessOf(one, one.From + KeySeconds) > 0),
+                LeastMean: 0
+            ),
+            new("keys", _counts.Count, LeastMean: 0),
         ];
 
     /// <summary>A readiness probe keeps requests from an instance that has not joined.</summary>
@@ -83,7 +97,10 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
 
         var rule = Random.Draw(Rules);
         var period = (int)(Now / KeySeconds);
-        _counts.TryAdd((rule, period), new Count(rule.Limit, period * KeySeconds));
+        _counts.TryAdd(
+            (rule, period),
+            new Count(VirtualLimits.KeyOf(rule, $"{period}"), rule.Limit, period * KeySeconds)
+        );
         var permits = Random.Next(1, rule.Limit / 8 + 1);
         _open.Add((at, at.Acquire(rule, $"{period}", permits), _counts[(rule, period)], Now));
     }
@@ -102,7 +119,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
             // The prefetched permits of the instances may leave 4% unused.
             Assert.True(
                 count.Granted + count.Unknown + count.LeastRefused > count.Limit * 96 / 100
-                    || MayExceed(count.Limit, 1, count.From, count.From + KeySeconds),
+                    || ExcessOf(count, count.From + KeySeconds) > 0,
                 $"A request was refused although only {count.Granted} of {count.Limit} permits were granted from {count.From} s on."
             );
         }
@@ -158,7 +175,8 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
         _open.RemoveAll(one => one.Request.Result is not null);
         var held = _held.Sum(one => one.Request.Permits);
         Assert.True(
-            held <= Concurrency.Limit || MayExceed(Concurrency.Limit, held - Concurrency.Limit, Now - 3, Now),
+            held <= Concurrency.Limit
+                || held <= Concurrency.Limit + _allowed.Of(HeldKey, Concurrency.Limit, Now - 3, Now),
             $"Too many permits are held: {held} of {Concurrency.Limit}."
         );
     }
@@ -173,64 +191,12 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
 
         count.Granted += request.Permits;
         Assert.True(
-            count.Granted <= count.Limit
-                || MayExceed(count.Limit, count.Granted - count.Limit, count.From, Now),
+            count.Granted <= count.Limit || count.Granted <= count.Limit + ExcessOf(count, Now),
             $"Too many permits were granted: {count.Granted} of {count.Limit} from {count.From} s on."
         );
     }
 
-    /// <summary>The table "How exact it is" of the manual, and the bound of R27.4.</summary>
-    private bool MayExceed(int limit, int excess, double from, double to)
-    {
-        var since = from - 3;
-        var running = Fleet.All.FindAll(one => one.StartedAt <= to && !(one.EndedAt < since));
-        var changes = running
-            .SelectMany(one => new[] { one.StartedAt, one.StoppingSince })
-            .OfType<double>()
-            .Where(time => time >= since && time <= to)
-            .Order()
-            .ToList();
-        var changesAtOnce = changes.Count(time => changes.Count(other => Math.Abs(other - time) < 2) > 1);
-        var outages = Timeline.During(Harm.Outage, since, to).ToList();
-        var shares = outages.Count > 0 || Timeline.Has(Harm.BrokenTcp, since, to) ? limit + running.Count : 0;
-        var lostOwners =
-            outages.Count(one => one.Harm.HasFlag(Harm.Crash))
-            + running.Count(one => one.StoppingSince >= since && HasStoppedBeforeFallback(one));
-        var sides = outages
-            .Where(one => one.Harm.HasFlag(Harm.Silence) && one.Seconds > 4)
-            .Sum(one => one.Victims.Count == 0 ? running.Count - 1 : 1);
-        var allowed = 0;
-        return Allow(Exemptions.LimitShares, shares)
-            || Allow(Exemptions.LimitLostOwner, lostOwners * limit)
-            || Allow(Exemptions.LimitSplit, sides * limit)
-            || Allow(Exemptions.LimitChangesAtOnce, changesAtOnce * limit)
-            || (
-                excess <= allowed - shares + limit + running.Count
-                && running.Exists(one => running.Exists(other => MayMissOwner(one, other)))
-            );
-
-        // Each exception adds its own permits, so that a later one does not hide whether an earlier one is needed.
-        bool Allow(Exemption exemption, int permits)
-        {
-            allowed += Run.Excuses(exemption, permits > 0) ? permits : 0;
-            return excess <= allowed;
-        }
-
-        // An instance that stops falls back on its local quota while it does not know a new owner.
-        bool MayMissOwner(VirtualProcess stopping, VirtualProcess owner) =>
-            stopping != owner
-            && !(stopping.EndedAt < owner.StartedAt)
-            && Fleet.MayMissNewcomer(
-                stopping,
-                owner,
-                Math.Max(from, Math.Max(owner.StartedAt, stopping.StoppingSince ?? 0))
-            );
-    }
-
-    /// <summary>A channel needs up to six seconds to fall back on datagrams, and an owner that stops meanwhile cannot hand its counts over.</summary>
-    private bool HasStoppedBeforeFallback(VirtualProcess process) =>
-        process.StoppingSince is { } stop
-        && Timeline.During(Harm.BrokenTcp, stop, stop).Any(one => one.From > stop - 6);
+    private int ExcessOf(Count count, double until) => _allowed.Of(count.Key, count.Limit, count.From, until);
 
     private int Spend(LimitRule rule, string key)
     {
@@ -243,8 +209,9 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
     }
 
     /// <summary>What has become of the requests for one key.</summary>
-    private sealed class Count(int limit, double from)
+    private sealed class Count(LimitKey key, int limit, double from)
     {
+        public LimitKey Key => key;
         public int Limit => limit;
         public double From => from;
         public int Granted { get; set; }

@@ -56,7 +56,7 @@ internal sealed class QueueWorkload : Workload
         if (
             !members.SequenceEqual(_members)
             || members.Count != Fleet.Running.Count
-            || Timeline.HasRecent(Harm.Outage | Harm.BrokenTcp | Harm.ForgedEnd, RecoverySeconds)
+            || Timeline.Has(Harm.Outage | Harm.BrokenTcp | Harm.ForgedEnd, Now - RecoverySeconds, Now)
         )
         {
             _members = members;

@@ -42,7 +42,8 @@ internal sealed class HubHistory(FaultRun run)
 
     public void Fail(string fault) => Fault ??= fault;
 
-    public bool IsCalm(double from, double to) => !run.Timeline.Has(Harm.Outage, from - RecoverySeconds, to);
+    public bool IsDisturbed(VirtualHub one, VirtualHub other, double from, double to) =>
+        run.IsDisturbed(one.Process, other.Process, from, to, RecoverySeconds);
 
     public void Logged(VirtualHub hub, LogEntry entry)
     {
@@ -102,7 +103,7 @@ internal sealed class HubHistory(FaultRun run)
         }
     }
 
-    /// <summary>A client is owed nothing more, or nothing more of a group. What should have arrived by now needs an excuse.</summary>
+    /// <summary>A client is owed nothing more, or nothing more of a group. What should have arrived by now counts as lost.</summary>
     public void Settle(VirtualClient client, string? group = null)
     {
         var owed = _owed.GetValueOrDefault(client) ?? [];
@@ -117,7 +118,7 @@ internal sealed class HubHistory(FaultRun run)
             var wasOvertaken = _lastRead.GetValueOrDefault((client, message.Sender), -1) > id;
 
             if (
-                (wasOvertaken || Now > DueAt(message, client.Hub)) && !IsExcused(message, client.Hub, contact)
+                (wasOvertaken || Now > DueAt(message, client.Hub)) && !MayBeLost(message, client.Hub, contact)
             )
             {
                 Fail(
@@ -140,79 +141,36 @@ internal sealed class HubHistory(FaultRun run)
 
     private double DueAt(Message message, VirtualHub owner)
     {
-        var dueAt = message.At + DeliverySeconds;
-
-        foreach (
-            var fault in run.Timeline.During(
-                Harm.Outage | Harm.BrokenTcp | Harm.Starvation,
-                message.At - RecoverySeconds,
-                Now
+        var recovery = run.Recovery(RecoverySeconds);
+        return run
+            .Timeline.Between(
+                message.Sender.Process,
+                owner.Process,
+                message.At - recovery,
+                Now,
+                Harm.Hindrance | Harm.Starvation
             )
-        )
-        {
-            var delay =
-                (fault.Harm & Harm.Outage) != 0 ? fault.RecoveredAt + RecoverySeconds
-                : fault.Harm == Harm.Starvation ? owner.Process.Scheduler.HeldUpUntil + 1
-                : Math.Max(fault.From, message.At) + (2 * DeliverySeconds);
-            dueAt = fault.From <= dueAt ? Math.Max(dueAt, delay) : dueAt;
-        }
-
-        return dueAt;
+            .Select(fault => fault.HindersUntil(message.Sender.Process, owner.Process) + recovery)
+            .Append(message.At + DeliverySeconds)
+            .Max();
     }
 
-    private bool IsExcused(Message message, VirtualHub owner, Contact contact)
+    /// <summary>A message may be lost only on a path that a fault has hit, and then only with its sender, or with a report.</summary>
+    private bool MayBeLost(Message message, VirtualHub owner, Contact contact)
     {
         var sender = message.Sender;
-
-        if (run.Fleet.MayMissNewcomer(sender.Process, owner.Process, message.At))
-        {
-            return true;
-        }
-
-        if (sender == owner)
-        {
-            return false;
-        }
-
-        if (
-            run.Excuses(
-                Exemptions.ForgedEnd,
-                run.Timeline.Has(Harm.ForgedEnd, message.At - RecoverySeconds, message.At + DeliverySeconds)
-            )
-        )
-        {
-            return true;
-        }
-
-        if (IsCalm(message.At, message.At + DeliverySeconds) && !LacksThreadToReconnect(message, owner))
-        {
-            var isSlow = run.Timeline.Has(
-                Harm.BrokenTcp,
-                message.At - DeliverySeconds,
-                message.At + DeliverySeconds
-            );
-            return run.Excuses(
-                Exemptions.SlowFallback,
-                isSlow && sender.Process.IsStopping && IsReported(message, owner)
-            );
-        }
-
-        return run.Excuses(Exemptions.HubSenderCrash, sender.Process.EndedAt <= DueAt(message, owner))
-            || run.Excuses(Exemptions.HubReportedLoss, IsReported(message, owner))
-            || run.Excuses(
-                Exemptions.HubPartition,
-                contact != Contact.Known && IsOutOfReach(message, owner, contact)
+        return run.Fleet.MayMissNewcomer(sender.Process, owner.Process, message.At)
+            || (
+                sender != owner
+                && IsDisturbed(sender, owner, message.At, message.At + DeliverySeconds)
+                && (
+                    !run.Promises(Guarantee.HubDelivery)
+                    || sender.Process.EndedAt <= DueAt(message, owner)
+                    || IsReported(message, owner)
+                    || (contact != Contact.Known && IsOutOfReach(message, owner, contact))
+                )
             );
     }
-
-    /// <summary>A handshake needs a thread, so an outage lasts for two instances until the end of a shortage that has begun during it.</summary>
-    private bool LacksThreadToReconnect(Message message, VirtualHub owner) =>
-        run
-            .Timeline.During(Harm.Starvation, message.At - RecoverySeconds, message.At)
-            .Any(one =>
-                one.Victims.Intersect([message.Sender.Process, owner.Process]).Any()
-                && !IsCalm(one.From, one.From)
-            );
 
     /// <summary>The report that an instance has vanished is not enough, because its messages follow if it returns.</summary>
     private bool IsReported(Message message, VirtualHub owner) =>
@@ -229,7 +187,10 @@ internal sealed class HubHistory(FaultRun run)
     private bool IsOutOfReach(Message message, VirtualHub owner, Contact contact)
     {
         var laterStart = Math.Max(message.Sender.Process.StartedAt, owner.Process.StartedAt);
-        return (contact == Contact.None && !IsCalm(laterStart, laterStart + DeliverySeconds))
+        return (
+                contact == Contact.None
+                && IsDisturbed(message.Sender, owner, laterStart, laterStart + DeliverySeconds)
+            )
             || _reports.Exists(report =>
                 report.Hub == message.Sender
                 && report.Entry.Id == VirtualHub.Missed

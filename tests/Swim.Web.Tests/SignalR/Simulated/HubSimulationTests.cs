@@ -1,16 +1,13 @@
 namespace Swim.Web.Tests.Simulated;
 
 /// <summary>The SignalR backplane in the fault simulation.</summary>
-public sealed class HubSimulationTests
+public sealed class HubSimulationTests() : SimulationTests(Simulator, seeds: 25)
 {
     private static readonly Simulator Simulator = new(run => new HubWorkload(run));
 
     [Fact]
     [Trait("Tier", "Slow")]
     public void Clients_get_their_messages_once_and_in_order_under_faults() => Simulator.Play(1, 4);
-
-    [Fact, Trait("Tier", "Long")]
-    public void Clients_get_their_messages_once_and_in_order_under_many_faults() => Simulator.Play(5, 80);
 
     [Fact]
     [Trait("Tier", "Slow")]

@@ -164,12 +164,8 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
             bool MayFail() =>
                 hub != client.Hub
                 && (
-                    run.Excuses(
-                        Exemptions.RejectedCalls,
-                        !hasSucceeded && run.Timeline.Has(Harm.BrokenTcp, began - 1, Now)
-                    )
+                    history.IsDisturbed(hub, client.Hub, began, Now)
                     || run.Fleet.MayMissNewcomer(hub.Process, client.Hub.Process, began)
-                    || run.Excuses(Exemptions.HubJoinFails, !history.IsCalm(began, Now))
                 );
 
             if (hasSucceeded && client.IsIn(group) == isAdded)

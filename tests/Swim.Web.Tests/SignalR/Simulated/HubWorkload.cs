@@ -16,7 +16,9 @@ internal sealed class HubWorkload : Workload
 
     public override double Pace => 0.25;
 
-    public override bool HasRecovered => Now > Run.CalmSince + HubHistory.RecoverySeconds + 5;
+    public override bool HasRecovered => Now > Run.CalmSince + Run.Recovery(HubHistory.RecoverySeconds) + 5;
+
+    public override Guarantee[] Guarantees => [Guarantee.HubDelivery];
 
     public override IEnumerable<Floor> Floors =>
         [new("promised hub messages", _history.Kept, LeastMean: 500)];
