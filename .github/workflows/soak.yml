@@ -1,5 +1,5 @@
-# Runs the property tests, the fault simulations and the fuzzers with fresh seeds every night, runs the nightly stages of .ci/run,
-# and audits the dependencies.
+# Runs each part of .ci/soak as its own job every night, so that a red job says which kind of check has failed. It also runs the nightly
+# stages of .ci/run, and audits the dependencies.
 # This workflow is checked with actionlint, but has not run yet.
 name: Soak
 
@@ -9,7 +9,7 @@ on:
   workflow_dispatch:
     inputs:
       minutes:
-        description: About how long the tests run, in minutes
+        description: About how long each job with fresh seeds runs, in minutes, up to 240
         type: number
         default: 60
 
@@ -18,7 +18,11 @@ permissions:
 
 jobs:
   soak:
-    name: .ci/soak
+    name: .ci/soak ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [single, overlapping, fuzz]
     runs-on: ubuntu-latest
     timeout-minutes: 300
     steps:
@@ -31,9 +35,24 @@ jobs:
         env:
           # In the default folder, one of the runner's own SDKs could be chosen instead.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
-      - run: .ci/soak "$MINUTES"
+      - run: .ci/soak "$PART" "$MINUTES"
         env:
+          PART: ${{ matrix.part }}
           MINUTES: ${{ inputs.minutes || 60 }}
+
+  models:
+    name: .ci/soak models
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 21
+      - run: .ci/soak models
 
   stages:
     name: .ci/run --nightly
