@@ -10,6 +10,8 @@ items:
         href: docs/getting-started.md
       - name: How Swim works
         href: docs/how-it-works.md
+      - name: Guarantees and premises
+        href: docs/guarantees.md
       - name: Scaling out ASP.NET Core
         href: docs/scale-out.md
       - name: Migrating from Redis
