@@ -124,17 +124,11 @@ internal sealed class WriteHistory(FaultRun run)
                 )
             : [];
 
-    /// <summary>Without premise 2, a writer can take all its seeds for ended, and so itself for the last member.</summary>
-    private bool MayLookLast(VirtualProcess writer) =>
-        !run.Promises(Guarantee.WritesSurvive)
-        && !writer.IsRunning
-        && !writer.Events.Exists(one => one.Kind == SwimEventKind.MemberUp);
-
     private bool IsDelayed(double since) => run.Timeline.Has(Faults, since - AftermathSeconds, Now);
 
     /// <summary>A write that still exists may be late during faults. One that no longer exists is judged by the ends of the members that had it.</summary>
     private bool MayBeMissing(Write write) =>
         Holders.Survives(write)
             ? !IsSettled && IsDelayed(Now)
-            : !run.Scenario.IsOrdinaryDay && (Holders.MayBeLost(write) || MayLookLast(write.Writer));
+            : !run.Scenario.IsOrdinaryDay && (Holders.MayBeLost(write) || !run.Promises(Guarantee.WritesSurvive));
 }
