@@ -90,4 +90,6 @@ let tests =
                 Expect.equal (required.IsNotice, required.CarriesAge) (true, true) "with streams"
                 let optional = sent ((aged 1 longest).WithAge(EventAge(0L, 0L, AgeCarriage.Optional)))
                 Expect.equal (optional.IsNotice, optional.CarriesAge) (false, false) "without streams"
+                let copy = sent ((aged 1 longest).Carrying false)
+                Expect.equal (copy.IsNotice, copy.CarriesAge) (true, true) "after it came without its age"
         ]

@@ -12,7 +12,7 @@ CONSTANTS
     Freshness,   \* the age at which an event is no longer passed on
     MaxTransit,  \* how long all packets together may travel
     MaxTime,
-    Fix          \* the parts of the rule that are on: "compare", "travel"
+    Fix          \* the parts of the rule that are on: "compare", "travel", "news"
 
 VARIABLES
     members,  \* the state of each member
@@ -44,7 +44,7 @@ IsFresh(me) == me.got # "no" /\ AgeOf(me) < Freshness
 (* A member keeps the first copy, also if it does not deliver it.  Sharing.accept, EventAge.PrecedesStart *)
 Accepted(me, sentAge, uptime, isFirstSync) ==
     LET age == IF On("travel") THEN sentAge ELSE 0
-        outcome == IF isFirstSync THEN "firstSync"
+        outcome == IF isFirstSync /\ ~(age = 0 /\ On("news")) THEN "firstSync"
                    ELSE IF age <= uptime \/ ~On("compare") THEN "told"
                    ELSE "tooOld"
     IN  IF me.got # "no" THEN me ELSE [me EXCEPT !.got = outcome, !.age = age, !.arrival = uptime]
@@ -93,9 +93,10 @@ Spec == Init /\ [][Next]_vars
 NoEventPrecedesItsReceiver ==
     \A n \in Running : members[n].got = "told" => members[n].startedAt <= PublishedAt + transit
 
-(* A member that ran at the publication is told the event when it gets it, unless its first sync brings it (R17.2). *)
+(* A member that ran at the publication is told the event when it gets it, unless its first sync brings it later on (R17.2). *)
 RunningMembersAreTold ==
-    \A n \in Running : members[n].startedAt <= PublishedAt => members[n].got \in {"no", "told", "firstSync"}
+    \A n \in Running : members[n].startedAt <= PublishedAt =>
+        members[n].got \in {"no", "told"} \/ (members[n].got = "firstSync" /\ members[n].age > 0)
 
 (* Passing an event on does not renew it. *)
 NoCopyOutlastsFreshness ==

@@ -18,7 +18,7 @@ module internal ItemQueue =
     let enqueue (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit =
         let most = Sending.mostOf step PacketChannel.Datagram
         let room = Answering.roomIn step most step.State.Identity Message.items
-        let needsAge = not (isNull item.Age) && item.Age.Carriage = AgeCarriage.Required
+        let needsAge = item.CarriesAge && item.Age.Carriage = AgeCarriage.Required
         let item = if needsAge then item else Packet.fitting step.Rules room item
         let item = if Answering.sizeOf step item <= room then item else item.Notice
         let size = Answering.sizeOf step item

@@ -206,6 +206,12 @@ module internal Sharing =
             // R17.11: an event that came without its age is passed on with the time since its arrival.
             let item = items[index].Carrying true
 
+            // A sync can overtake the gossip about an event, so its age decides whether the event belongs to the past.
+            let isPast =
+                isJoining
+                && item.Kind = SharedItemKind.Event
+                && not (items[index].CarriesAge && item.Age.IsNews)
+
             if item.Kind = SharedItemKind.Answer then
                 // A stream is opened for nothing else.
                 if not item.IsNotice then
@@ -220,8 +226,7 @@ module internal Sharing =
                     item.Kind <> SharedItemKind.Metadata && not (step.HasRoom(RoomClaim.Granted, item))
                     ->
                     isFull <- true
-                | ValueSome _ when item.IsNotice && not (isJoining && item.Kind = SharedItemKind.Event) ->
-                    missing.Add item
+                | ValueSome _ when item.IsNotice && not isPast -> missing.Add item
                 | ValueSome position ->
                     if item.Kind = SharedItemKind.Metadata then
                         keepMetadata step position item
@@ -231,7 +236,7 @@ module internal Sharing =
                     if disseminates then
                         ItemQueue.enqueue step item
 
-                    if not (isJoining && item.Kind = SharedItemKind.Event) then
+                    if not isPast then
                         deliver step item
                 | ValueNone -> ()
 

@@ -57,8 +57,7 @@ internal sealed class RateLimitExtension : Extension
     /// <summary>The number of instances with rate limits that this one knows, including itself.</summary>
     public int Instances => _roster.Instances;
 
-    public override bool HasUnfinishedWork =>
-        _handover.IsStillAsked || _handover.AwaitsHeir || Client.AwaitsLastAnswers;
+    public override bool HasUnfinishedWork => _handover.IsStillAsked || Client.AwaitsLastAnswers;
 
     public override TimeSpan? FinishTime => TimeSpan.FromTicks(CountHandover.Patience);
 
@@ -177,7 +176,8 @@ internal sealed class RateLimitExtension : Extension
             _endedHolders.Review(member);
         }
 
-        _handover.NoteChangedMembers();
+        _handover.ReadMembers();
+        _handover.Advance();
         PlanUpkeep();
     }
 

@@ -43,6 +43,35 @@ public sealed class EventAgeTests
         Assert.Empty(late.Process.Published);
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(1100)]
+    [InlineData(9000)]
+    public void R17_11_a_new_member_gets_an_event_that_is_published_as_it_comes_up(int bytes)
+    {
+        var first = _cluster.Start();
+        _cluster.Run(5);
+        first.Process.Told += occurred =>
+        {
+            if (occurred.Kind == SwimEventKind.MemberUp)
+            {
+                // Only the first sync can bring the event in time, because its gossip is lost.
+                _cluster.After(0, () => PublishUnheard(first, bytes));
+            }
+        };
+
+        var second = _cluster.Start(null, first);
+
+        _cluster.Within(2, () => second.Process.Published.Count == 1);
+
+        void PublishUnheard(VirtualMachine publisher, int length)
+        {
+            _cluster.BlocksDatagrams = true;
+            publisher.Do(() => publisher.Member.Writes.Publish("welcome", new byte[length]));
+            _cluster.BlocksDatagrams = false;
+        }
+    }
+
     [Fact]
     public void R17_11_a_chain_of_replacements_neither_renews_an_event_nor_answers_a_query()
     {

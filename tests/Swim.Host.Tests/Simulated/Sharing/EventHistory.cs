@@ -35,7 +35,7 @@ internal sealed class EventHistory(FaultRun run)
     public void Publish(VirtualProcess publisher, string name, byte[] payload)
     {
         var readers = run
-            .Fleet.Serving.Where(one => one.IsReady && (one == publisher || !MayJoin(one, publisher)))
+            .Fleet.Serving.Where(one => one.IsReady)
             .ToDictionary(one => one, one => one.Identity);
         publisher.Member.Writes.Publish(name, payload);
         _events[name] = new(name, payload.Length, publisher, Now, readers);
@@ -48,10 +48,6 @@ internal sealed class EventHistory(FaultRun run)
             CheckReaders(published);
         }
     }
-
-    /// <summary>R17.2: a member that is alone may join a publisher that is still looking for the cluster, and gets no events from that first sync.</summary>
-    private static bool MayJoin(VirtualProcess reader, VirtualProcess publisher) =>
-        reader.Machine.Sees([]) && publisher.Machine.Sees([]);
 
     /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
     private void CheckAge(VirtualProcess reader, Publication published)

@@ -26,7 +26,6 @@ internal sealed class CountHandover(
 
     private readonly HashSet<LimitPeer> _untold = [];
     private long? _joinedAt;
-    private long _membersChangedAt;
     private bool _isEnding;
     private bool _areRolesNew;
     private bool _hasForeignCounts;
@@ -35,16 +34,6 @@ internal sealed class CountHandover(
     public bool IsStillAsked =>
         Self.Role == LimitRole.Guest && roster.Peers.All.Any(peer => peer.Seen == LimitRole.Owner);
 
-    /// <summary>
-    /// Whether no instance can take the counts yet, although a new member may turn out to be one. A new instance is healthy a moment before the
-    /// others have its metadata, and a deployment stops its predecessor at that moment.
-    /// </summary>
-    public bool AwaitsHeir =>
-        Now < _membersChangedAt + Patience
-        && !counts.IsEmpty
-        && roster.Peers.All.All(peer => peer.Role == LimitRole.Guest)
-        && effects.View.Snapshot?.LacksAnyMetadata() == true;
-
     /// <summary>Whether <see cref="Advance"/> has nothing to wait for.</summary>
     public bool IsSettled =>
         !_hasForeignCounts && roster.Peers.All.All(peer => peer.Seen == Self.Role && peer.AwaitedUntil == 0);
@@ -52,13 +41,6 @@ internal sealed class CountHandover(
     private LimitPeer Self => roster.Self;
 
     private long Now => effects.Now.Ticks;
-
-    public void NoteChangedMembers()
-    {
-        _membersChangedAt = Now;
-        ReadMembers();
-        Advance();
-    }
 
     /// <summary>Follows the members that have rate limiters.</summary>
     public void ReadMembers()
