@@ -57,7 +57,8 @@ internal sealed class RateLimitExtension : Extension
     /// <summary>The number of instances with rate limits that this one knows, including itself.</summary>
     public int Instances => _roster.Instances;
 
-    public override bool HasUnfinishedWork => _handover.IsStillAsked || Client.AwaitsLastAnswers;
+    public override bool HasUnfinishedWork =>
+        _handover.IsStillAsked || _handover.AwaitsHeir || Client.AwaitsLastAnswers;
 
     public override TimeSpan? FinishTime => TimeSpan.FromTicks(CountHandover.Patience);
 

@@ -22,10 +22,15 @@ internal sealed class CountHandover(
     /// <summary>How long an instance waits for a confirmation or for counts.</summary>
     public const long Patience = 2 * TimeSpan.TicksPerSecond;
 
+    // The metadata of a new member arrives within this time. A member may have none, so a stop must not wait much longer.
+    private const long MetadataTime = 500 * TimeSpan.TicksPerMillisecond;
+
     private const long RepeatTime = 250 * TimeSpan.TicksPerMillisecond;
 
     private readonly HashSet<LimitPeer> _untold = [];
     private long? _joinedAt;
+    private int _memberCount;
+    private long _awaitsMetadataUntil;
     private bool _isEnding;
     private bool _areRolesNew;
     private bool _hasForeignCounts;
@@ -33,6 +38,16 @@ internal sealed class CountHandover(
     /// <summary>Whether another instance may still ask this one, although it is no owner.</summary>
     public bool IsStillAsked =>
         Self.Role == LimitRole.Guest && roster.Peers.All.Any(peer => peer.Seen == LimitRole.Owner);
+
+    /// <summary>
+    /// Whether no instance can take the counts yet, although a new member may turn out to be one. A new instance is healthy a moment before the
+    /// others have its metadata, and a deployment stops its predecessor at that moment.
+    /// </summary>
+    public bool AwaitsHeir =>
+        Now < _awaitsMetadataUntil
+        && !counts.IsEmpty
+        && _memberCount > roster.Peers.Count
+        && roster.Peers.All.All(peer => peer.Role == LimitRole.Guest);
 
     /// <summary>Whether <see cref="Advance"/> has nothing to wait for.</summary>
     public bool IsSettled =>
@@ -49,6 +64,10 @@ internal sealed class CountHandover(
         {
             return;
         }
+
+        _awaitsMetadataUntil =
+            snapshot.Members.Count > _memberCount ? Now + MetadataTime : _awaitsMetadataUntil;
+        _memberCount = snapshot.Members.Count;
 
         // To the others a renewed identity is a new instance, so it introduces itself again.
         if (snapshot.Identity != Self.Identity)
@@ -125,6 +144,9 @@ internal sealed class CountHandover(
     public void End()
     {
         _isEnding = true;
+
+        // The news of the latest members may still wait in the extension's queue.
+        ReadMembers();
         Advance();
     }
 
