@@ -122,9 +122,17 @@ internal sealed class FaultRun
         _workloads.ForEach(tell);
     }
 
-    /// <summary>Adds to the timeline what the member of a new process logs.</summary>
+    /// <summary>Adds to the timeline what the member of a new process tells.</summary>
     public void Follow(VirtualProcess process)
     {
+        process.Told += occurred =>
+        {
+            if (occurred.Kind == SwimEventKind.MemberUp)
+            {
+                NoteIfRediscovered(process, occurred.Identity);
+            }
+        };
+
         if (KeepsLogs)
         {
             process.Log.OnLog += entry =>
@@ -189,6 +197,24 @@ internal sealed class FaultRun
         && Timeline
             .During(Harm.Silence, fault.Until, fault.Until)
             .Any(other => other.Until >= Cluster.Seconds);
+
+    private void NoteIfRediscovered(VirtualProcess observer, NodeIdentity member)
+    {
+        var gone = Fleet.All.Find(other =>
+            other.Identity == member
+            && other.EndedAt < observer.StartedAt
+            && Timeline.Has(Harm.Outage, other.StoppingSince ?? other.EndedAt.Value, other.EndedAt.Value)
+        );
+
+        if (
+            gone is not null
+            && !Timeline.Between(gone, gone, Cluster.Seconds, Cluster.Seconds, Harm.Crash).Any()
+        )
+        {
+            var fault = new Fault(0, ProcessFaults.Rediscovered, Cluster.Seconds, 0, 0);
+            Timeline.Add(new InjectedFault(this, fault) { Victims = { gone } });
+        }
+    }
 
     /// <summary>Calls a workload at its pace.</summary>
     private sealed class Pacer(FaultRun run, Workload workload)

@@ -134,7 +134,8 @@ internal sealed class Fleet(FaultRun run)
                 newcomer.StartedAt > since - NewsSeconds
                 && (
                     time < newcomer.StartedAt + NewsSeconds
-                    || run.Timeline.Has(Harm.Hindrance, since - NewsSeconds, time)
+                    || run.Timeline.Has(Harm.Outage | Harm.BrokenTcp, since - NewsSeconds, time)
+                    || run.Timeline.Between(stopping, newcomer, since - NewsSeconds, time).Any()
                 )
             )
         );

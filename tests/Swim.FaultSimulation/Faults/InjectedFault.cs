@@ -23,7 +23,7 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>When the fault was over and all instances saw each other again; infinite until then.</summary>
     public double RecoveredAt { get; set; } = double.PositiveInfinity;
 
-    /// <summary>Says from which machine to which it drops all packets; null if it cuts no single links.</summary>
+    /// <summary>Says from which machine to which it may cut the link; null if it hits all links of its victims.</summary>
     public Func<VirtualMachine, VirtualMachine, bool>? IsCut { get; set; }
 
     /// <summary>Whether the seeds omit the instances on the other side of this partition.</summary>
@@ -85,6 +85,6 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
             double.IsInfinity(Until) ? " for good"
             : Until > From ? $" for {Seconds} s"
             : "";
-        return $"fault {fault.Number}: {Kind}{victims}{time}";
+        return fault.Number == 0 ? $"{Kind}{victims}" : $"fault {fault.Number}: {Kind}{victims}{time}";
     }
 }

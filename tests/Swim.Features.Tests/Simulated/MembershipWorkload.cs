@@ -32,6 +32,9 @@ internal sealed class MembershipWorkload : Workload
 
     private List<VirtualMachine> Machines => Fleet.Running.ConvertAll(one => one.Machine);
 
+    /// <summary>The members have until the bound on recovery, and in any case the time to spread their last changes.</summary>
+    private double TimeLeft => Math.Max(Run.RecoveryDeadline - Now, 30);
+
     public override void Prepare(VirtualMachine machine) =>
         machine.Options = machine.Options with
         {
@@ -160,16 +163,20 @@ internal sealed class MembershipWorkload : Workload
         var oldest = all.MinBy(one =>
             (Math.Max(one.Identity.Generation, one.Member.Metadata.Traits.RankedAs), one.Identity.Generation)
         )!;
-        Cluster.Within(120, () => Agree(Weights) && Agree(Shops) && Agree(State), "The members disagree");
+        Cluster.Within(
+            TimeLeft,
+            () => Agree(Weights) && Agree(Shops) && Agree(State),
+            "The members disagree"
+        );
         Assert.Equal(all.Count, _services[all[0].Process].Find("shop").Members.Count);
         Cluster.Within(
-            150,
+            TimeLeft,
             () => all.TrueForAll(one => _workers[one.Process].Active is not null == (one == oldest)),
             "The job without a lease does not run at the oldest member alone"
         );
 
         // A newcomer may list an instance that is long gone once more, and must first find it silent.
-        Cluster.Within(60, () => Fleet.IsWhole, "The instances do not form one cluster");
+        Cluster.Within(TimeLeft, () => Fleet.IsWhole, "The instances do not form one cluster");
         Cluster.Within(
             20,
             () =>

@@ -2,7 +2,7 @@ using static Swim.FaultSimulation.Premise;
 
 namespace Swim.FaultSimulation;
 
-/// <summary>A row of the table in <c>docs/guarantees.md</c> that has premises. What a feature promises in any faults needs no such object.</summary>
+/// <summary>A row of the table in <c>docs/guarantees.md</c> whose checker needs the schedule to keep premises.</summary>
 /// <param name="Sentence">The words of that row.</param>
 /// <param name="Needs">Its premises with the default options.</param>
 internal sealed record Guarantee(string Sentence, Premise Needs)
@@ -49,6 +49,9 @@ internal sealed record Guarantee(string Sentence, Premise Needs)
 
     /// <summary>The premises for which a witness can stand in, as long as premise 6 holds.</summary>
     public Premise WitnessDrops { get; init; }
+
+    /// <summary>For a checker that judges this premise more exactly than a schedule can.</summary>
+    public Guarantee Without(Premise premise) => this with { Needs = Needs & ~premise };
 
     /// <summary>The sets of premises of which any one is enough for the instances of a scenario.</summary>
     public List<Premise> ChoicesIn(Scenario scenario)

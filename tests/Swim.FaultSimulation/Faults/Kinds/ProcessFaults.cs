@@ -54,6 +54,17 @@ internal static class ProcessFaults
         Weight: 8
     );
 
+    /// <summary>
+    /// No schedule has this. It follows by itself when a member that was cut off has kept its verdict on a lost instance to itself, so
+    /// that a newcomer lists that instance as up, and must find it silent once more.
+    /// </summary>
+    public static readonly FaultKind Rediscovered = new(
+        "a newcomer lists an instance that is long gone",
+        Harm.Crash | Harm.HiddenEnd,
+        Durations.Moment,
+        _ => { }
+    );
+
     public static readonly FaultKind[] All =
     [
         Stop,

@@ -102,6 +102,9 @@ internal static class TransportFaults
     {
         KillSidecar(fault);
         fault.Keep(fault.Cluster.NeedTcp);
+
+        // No instance has the fallback, so any fault of TCP breaks the channels of the others too.
+        fault.IsCut = (_, _) => true;
     }
 
     private static void DropIcmp(InjectedFault fault) =>

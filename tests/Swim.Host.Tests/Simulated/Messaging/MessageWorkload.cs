@@ -143,16 +143,12 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             foreach (var mark in service.Topic.Read.Where(one => one.Kind == SwimMessageKind.Vanished))
             {
                 var sender = Fleet.All.Single(one => one.Identity == mark.Sender);
+                var isLast = ReferenceEquals(mark, service.Topic.Read.Last(one => one.Sender == mark.Sender));
+                var from = isLast ? (sender.StoppingSince ?? 0) - Run.Recovery(10) : 0;
                 Assert.True(
                     Fleet.MayHaveEndedUntold(sender, service.Process)
                         || Timeline
-                            .Between(
-                                sender,
-                                service.Process,
-                                0,
-                                sender.EndedAt ?? Now,
-                                Harm.Hindrance & ~Harm.NoDatagrams
-                            )
+                            .Between(sender, service.Process, from, Now, Harm.Hindrance & ~Harm.NoDatagrams)
                             .Any(),
                     $"A graceful stop has left the mark of a crash: that of {sender} at {service.Process}."
                 );

@@ -7,10 +7,7 @@ namespace Swim.Partitioning.Tests.Simulated;
 internal sealed class FoundingWorkload : Workload
 {
     // These runs test how many instances may start apart, so premise 3 gives way to the exact rule.
-    private static readonly Guarantee OneLease = Guarantee.RunsInOrder with
-    {
-        Needs = Guarantee.RunsInOrder.Needs & ~Premise.NoStartApart,
-    };
+    private static readonly Guarantee OneLease = Guarantee.RunsInOrder.Without(Premise.NoStartApart);
 
     private readonly VirtualJob _job;
     private readonly bool _hasOtherService;
@@ -63,7 +60,9 @@ internal sealed class FoundingWorkload : Workload
     public override void Work() { }
 
     public override void Finish() =>
-        new JobHistory(Run) { AreExclusive = HaveOneLease, AreOrdered = HaveOneLease }.Check(_job.History);
+        new JobHistory(Run) { Covers = (_, earlier, later) => HaveOneLease(earlier, later) }.Check(
+            _job.History
+        );
 
     private static Dictionary<string, string> TagsOf(string service) => new() { ["instance-of"] = service };
 

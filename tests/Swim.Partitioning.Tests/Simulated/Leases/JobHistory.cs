@@ -3,13 +3,13 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// <summary>The checker of the runs of a job with a lease.</summary>
 internal sealed class JobHistory(FaultRun run)
 {
-    /// <summary>Whether the first run must have ended before the second began.</summary>
-    public Func<VirtualRun, VirtualRun, bool> AreExclusive { get; init; } =
-        (_, _) => run.Promises(Guarantee.OneHolder);
+    // Only a freeze of the holder breaks premise 5, and only a clock that is wrong by an hour repeats a run.
+    private static readonly Guarantee OneUnfrozenHolder = Guarantee.OneHolder.Without(Premise.NoFreeze);
+    private static readonly Guarantee NoRepetition = Guarantee.RunsInOrder.Without(Premise.ClocksAgree);
 
-    /// <summary>Whether the second run must have a later number and a later scheduled time than the first.</summary>
-    public Func<VirtualRun, VirtualRun, bool> AreOrdered { get; init; } =
-        (_, _) => run.Promises(Guarantee.RunsInOrder);
+    /// <summary>Whether a guarantee covers an earlier and a later run.</summary>
+    public Func<Guarantee, VirtualRun, VirtualRun, bool> Covers { get; init; } =
+        (guarantee, _, _) => run.Promises(guarantee);
 
     /// <summary>Checks the runs of a scripted test, whose faults excuse nothing.</summary>
     public static void CheckStrictly(List<VirtualRun> runs) =>
@@ -34,11 +34,17 @@ internal sealed class JobHistory(FaultRun run)
         var isRepeated =
             earlier is { HasSucceeded: true, Occasion.ScheduledAt: { } time }
             && time >= later.Occasion.ScheduledAt;
+        var oneHolder =
+            earlier.Process.Scheduler.HeldUpUntil < earlier.BeganAt ? OneUnfrozenHolder : Guarantee.OneHolder;
         var fault =
-            !(earlier.EndedAt <= later.BeganAt) && (isSameProcess || AreExclusive(earlier, later))
+            !(earlier.EndedAt <= later.BeganAt) && (isSameProcess || Covers(oneHolder, earlier, later))
                 ? "Two runs overlap"
-            : growth < (isSameProcess ? 0 : 1) && AreOrdered(earlier, later) ? "The number does not grow"
-            : isRepeated && !HasEndedUntold(earlier, later) && AreOrdered(earlier, later)
+            : growth < (isSameProcess ? 0 : 1) && Covers(Guarantee.RunsInOrder, earlier, later)
+                ? "The number does not grow"
+            : isRepeated
+            && !HasEndedUntold(earlier, later)
+            && !run.Timeline.Has(Harm.WrongDay, 0, later.BeganAt)
+            && Covers(NoRepetition, earlier, later)
                 ? "A run is repeated"
             : null;
 
