@@ -49,6 +49,16 @@ let tests =
                         let timer = Schedule(ForgetEvent(Given.peer 3, 7UL), TimeSpan.FromSeconds fresh)
                         Expect.contains (take one (aged age 1)) timer $"at the age of {age} s"
 
+            testCase "R17.11 a first sync delivers an event only if that is at most a second old"
+            <| fun () ->
+                for age, count in [ 1, 1; 2, 0 ] do
+                    let config = Given.careful Given.refutable
+                    let one = Given.coreWith config Given.me
+                    adopt one (aged age 1) |> ignore
+                    let joiner = Given.coreWith config (Given.peer 2)
+                    let told = exchange [ one; joiner ] (joiner.Step(AnnounceTo Given.me))
+                    Expect.hasLength (eventsIn told) count $"at the age of {age} s"
+
             testCase "R17.11 the short answer to a stranger's sync has an event with its age, or not at all"
             <| fun () ->
                 let ages =

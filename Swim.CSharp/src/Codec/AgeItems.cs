@@ -52,7 +52,7 @@ internal static class AgeItems
             }
             else if (item.Kind == SharedItemKind.Event)
             {
-                item = item.WithAge(host.AgeOf(0)).WithoutAge();
+                item = item.WithAge(host.AgeOf(0)).Carrying(age: false);
             }
 
             yield return item;

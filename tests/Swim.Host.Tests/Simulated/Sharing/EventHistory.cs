@@ -69,6 +69,12 @@ internal sealed class EventHistory(FaultRun run)
         && run.Timeline.During(Harm.BrokenTcp, published.At + 45, published.At + 60)
             .Any(fault => fault.Hits(published.Publisher, reader));
 
+    /// <summary>A publisher that stops leaves its event to a successor, which may be any member.</summary>
+    private List<VirtualProcess> CarriersOf(Publication published) =>
+        published.Publisher.StoppingSince < published.At + WriteHistory.SpreadSeconds
+            ? run.Fleet.All
+            : [published.Publisher];
+
     private void CheckReaders(Publication published)
     {
         foreach (var (reader, identity) in published.Readers)
@@ -80,13 +86,16 @@ internal sealed class EventHistory(FaultRun run)
             var hasStayed =
                 LeftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
             var isDisturbed =
-                run.IsDisturbed(
-                    published.Publisher,
-                    reader,
-                    published.At,
-                    published.At + WriteHistory.SpreadSeconds,
-                    WriteHistory.SpreadSeconds
-                ) || NeedsMissingTcp(published, reader);
+                CarriersOf(published)
+                    .Exists(carrier =>
+                        run.IsDisturbed(
+                            carrier,
+                            reader,
+                            published.At,
+                            published.At + WriteHistory.SpreadSeconds,
+                            WriteHistory.SpreadSeconds
+                        )
+                    ) || NeedsMissingTcp(published, reader);
 
             Assert.True(
                 lengths.SequenceEqual([published.Length])

@@ -206,6 +206,31 @@ public sealed class PresenceTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    public void R28_6_A_new_instance_gets_the_users_who_come_while_it_subscribes() =>
+        RandomRuns.Play(
+            1,
+            30,
+            randomSeed =>
+            {
+                var cluster = new VirtualCluster(randomSeed);
+                cluster.Degrade(0);
+                var all = VirtualPresence.Form(cluster, 3);
+                var newcomer = VirtualPresence.Start(cluster);
+
+                // A later batch would show the gap, so each writer has only one.
+                Array.ForEach(
+                    all,
+                    one => cluster.After(0.15 * cluster.Random.NextDouble(), () => one.Api.Track($"at {one}"))
+                );
+                cluster.Within(2, () => newcomer.IsReady);
+                cluster.Run(0.4);
+
+                Assert.Equal(all.Length, newcomer.Count());
+            }
+        );
+
+    [Fact]
+    [Trait("Tier", "Slow")]
     public void R28_6_A_new_instance_waits_for_a_large_table_while_its_pages_arrive()
     {
         var entries = 32 * PresenceLimits.TickItems;

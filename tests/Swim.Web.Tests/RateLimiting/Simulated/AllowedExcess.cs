@@ -65,14 +65,20 @@ internal sealed class AllowedExcess(FaultRun run)
                     ranked.SelectMany(ChangesOf).Count(other => Math.Abs(other - time) < NewsSeconds) > 1
                 );
 
-        // An instance that stops falls back on its local quota while it does not know a new owner.
+        // An instance that stops hears late of an owner that starts or stops, and falls back on its local quota meanwhile.
         bool MayMiss(VirtualProcess stopping, VirtualProcess owner) =>
             stopping != owner
-            && !(stopping.EndedAt < owner.StartedAt)
-            && run.Fleet.MayMissNewcomer(
-                stopping,
-                owner,
-                Math.Max(from, Math.Max(owner.StartedAt, stopping.StoppingSince ?? 0))
+            && stopping.StoppingSince is { } stop
+            && (
+                ChangesOf(owner).Any(time => time > stop - NewsSeconds && !(time > stopping.EndedAt))
+                || (
+                    !(stopping.EndedAt < owner.StartedAt)
+                    && run.Fleet.MayMissNewcomer(
+                        stopping,
+                        owner,
+                        Math.Max(from, Math.Max(owner.StartedAt, stop))
+                    )
+                )
             );
     }
 

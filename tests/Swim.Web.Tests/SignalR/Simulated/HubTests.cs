@@ -249,6 +249,26 @@ public sealed class HubTests
         Assert.True(client.IsIn("red"));
     }
 
+    [Fact]
+    public void A_newcomer_whose_only_peer_does_not_answer_waits_for_the_offer_of_another_member()
+    {
+        var common = new VirtualHub(_cluster.Add());
+        var other = _cluster.Start(null, common.Machine);
+        _cluster.Run(3);
+        common.Process.Scheduler.StallsWorkers = true;
+        var newcomer = new VirtualHub(_cluster.Add(null, common.Machine));
+        var start = newcomer.Backplane.Driver.Shared.Start;
+        _cluster.Within(5, () => newcomer.Peers is [{ IsIntroducing: true }]);
+
+        // The wait for the peer's answer ends after two seconds.
+        _cluster.Run(2.3);
+        Assert.False(start.IsOver);
+        var late = new VirtualHub(other.Process);
+
+        _cluster.Within(4, () => start.IsOver);
+        Assert.True(newcomer.Knows(late));
+    }
+
     private double Join(VirtualClient client, string group)
     {
         var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, group, None);
