@@ -49,9 +49,9 @@ let tests =
                         let timer = Schedule(ForgetEvent(Given.peer 3, 7UL), TimeSpan.FromSeconds fresh)
                         Expect.contains (take one (aged age 1)) timer $"at the age of {age} s"
 
-            testCase "R17.11 a first sync delivers an event only if that is at most a second old"
+            testCase "R17.11 a first sync delivers an event only if that is at most three seconds old"
             <| fun () ->
-                for age, count in [ 1, 1; 2, 0 ] do
+                for age, count in [ 3, 1; 4, 0 ] do
                     let config = Given.careful Given.refutable
                     let one = Given.coreWith config Given.me
                     adopt one (aged age 1) |> ignore

@@ -28,8 +28,8 @@ type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage
     /// Whether the event was published before this member started.
     member _.PrecedesStart: bool = atArrival > arrivedAt
 
-    /// Whether the event was published after this member started, and at most a second ago. Gossip is still spreading such an event.
-    member age.IsNews: bool = atArrival <= 1000L && not age.PrecedesStart
+    /// Whether the event was published after this member started, and at most three seconds ago. Gossip may still be spreading such an event.
+    member age.IsNews: bool = atArrival <= 3000L && not age.PrecedesStart
 
     /// The age in milliseconds when the member has been running for so many.
     member _.At(uptime: int64) : int64 = atArrival + max 0L (uptime - arrivedAt)
