@@ -37,8 +37,8 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
         IsCut is { } isCut
             ? one.Machine != other.Machine
                 && (isCut(one.Machine, other.Machine) || isCut(other.Machine, one.Machine))
-            : Victims is []
-                || Victims.Exists(victim => victim.Machine == one.Machine || victim.Machine == other.Machine);
+        : Victims is [] ? one.Machine != other.Machine
+        : Victims.Exists(victim => victim.Machine == one.Machine || victim.Machine == other.Machine);
 
     /// <summary>When it stopped to hinder two processes. A blocked protocol does that only until they have fallen back on the other protocol.</summary>
     public double HindersUntil(VirtualProcess one, VirtualProcess other) =>

@@ -107,6 +107,36 @@ public sealed class WithoutDatagramsTests : PathTest
     }
 
     [Fact]
+    public void R16_8_A_member_that_has_left_stops_copying_when_a_reply_comes_as_a_datagram()
+    {
+        var leaver = Cluster.Form(2)[1];
+        Cluster.Run(10);
+        leaver.Process.Frames.Clear();
+        leaver.DropsUdp = true;
+        Cluster.Happened = () =>
+        {
+            if (leaver.Process.Frames.Count > 0 && !leaver.Process.IsStopping)
+            {
+                leaver.Process.Stop(finishSeconds: 20);
+            }
+        };
+        Cluster.Within(5, () => leaver.Member.IsDefunct);
+
+        leaver.DropsUdp = false;
+        leaver.SetState("first", 1);
+        Cluster.Run(4);
+        leaver.Process.Frames.Clear();
+
+        foreach (var number in Enumerable.Range(0, 10))
+        {
+            leaver.SetState($"late {number}", 1);
+            Cluster.Run(1);
+        }
+
+        Assert.DoesNotContain(StreamPurpose.Copy, leaver.Process.Frames);
+    }
+
+    [Fact]
     public void R16_8_No_packet_is_copied_while_datagrams_pass_and_copies_end_when_they_pass_again()
     {
         var all = Cluster.Form(4);

@@ -6,6 +6,10 @@ internal sealed class EventHistory(FaultRun run)
     // An age does not count the time in which its packet is under way, which is at most this on a healthy network.
     private const double TransitSeconds = 0.1;
 
+    // R17.11: an event of this length fits into a datagram only without its age, and such a copy is sent for this long.
+    private const int AgelessBytes = 1100;
+    private const double AgelessSeconds = 3;
+
     private const Harm DelaysPackets = Harm.Silence | Harm.BrokenTcp | Harm.SlowLink | Harm.LongPacketsLost;
 
     private readonly Dictionary<string, Publication> _events = [];
@@ -56,7 +60,10 @@ internal sealed class EventHistory(FaultRun run)
             .Timeline.During(DelaysPackets, published.At, Now)
             .Sum(fault => Math.Min(fault.RecoveredAt, Now) - Math.Max(fault.From, published.At));
 
-        if (reader.StartedAt > published.At + TransitSeconds + delay)
+        if (
+            reader.StartedAt
+            > published.At + (published.Length == AgelessBytes ? AgelessSeconds : TransitSeconds) + delay
+        )
         {
             var failure = $"Old event: {reader} has got {published}";
             run.Cluster.After(0, () => Assert.Fail(failure));
@@ -65,7 +72,7 @@ internal sealed class EventHistory(FaultRun run)
 
     /// <summary>The content of a long event comes only over TCP, and only in the minute in which the event is fresh.</summary>
     private bool NeedsMissingTcp(Publication published, VirtualProcess reader) =>
-        published.Length > 1100
+        published.Length > AgelessBytes
         && run.Timeline.During(Harm.BrokenTcp, published.At + 45, published.At + 60)
             .Any(fault => fault.Hits(published.Publisher, reader));
 

@@ -1,4 +1,5 @@
 using Swim.Web;
+using Swim.Web.Presence;
 
 namespace Swim.Web.Tests.Simulated;
 
@@ -149,10 +150,14 @@ internal sealed class PresenceWorkload : Workload
         );
         var changedUntil = Math.Min(Now, stay.EndedAt + PresenceHistory.LeaveDelay + 2);
 
-        // R28.6: a new instance takes over from all others the users who have just left.
-        var hasInherited = stay.EndedAt < Now && Now < reader.StartedAt + 2 + PresenceHistory.LeaveDelay;
-        return (hasInherited ? Fleet.All : [reader]).Exists(one =>
-                Run.IsDisturbed(one, writer, Now, changedUntil, RecoverySeconds)
+        // R28.6: a new instance takes the users who have just left from all others, so any fault can delay those.
+        var isInherited =
+            stay.EndedAt < Now
+            && Now < reader.StartedAt + PresenceStart.MaxStall.TotalSeconds + 2 + PresenceHistory.LeaveDelay;
+        return Run.IsDisturbed(reader, writer, Now, changedUntil, RecoverySeconds)
+            || (
+                isInherited
+                && Timeline.Has(Harm.Hindrance, reader.StartedAt - Run.Recovery(RecoverySeconds), Now)
             )
             || (
                 _batchLostAt.TryGetValue(writer, out var lostAt)

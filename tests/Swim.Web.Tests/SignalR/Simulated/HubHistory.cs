@@ -159,13 +159,13 @@ internal sealed class HubHistory(FaultRun run)
     private bool MayBeLost(Message message, VirtualHub owner, Contact contact)
     {
         var sender = message.Sender;
-        return run.Fleet.MayMissNewcomer(sender.Process, owner.Process, message.At)
+        return !run.Promises(Guarantee.HubDelivery)
+            || run.Fleet.MayMissNewcomer(sender.Process, owner.Process, message.At)
             || (
                 sender != owner
                 && IsDisturbed(sender, owner, message.At, message.At + DeliverySeconds)
                 && (
-                    !run.Promises(Guarantee.HubDelivery)
-                    || sender.Process.EndedAt <= DueAt(message, owner)
+                    sender.Process.EndedAt <= DueAt(message, owner)
                     || IsReported(message, owner)
                     || (contact != Contact.Known && IsOutOfReach(message, owner, contact))
                 )
