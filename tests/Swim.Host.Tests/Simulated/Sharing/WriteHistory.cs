@@ -130,5 +130,6 @@ internal sealed class WriteHistory(FaultRun run)
     private bool MayBeMissing(Write write) =>
         Holders.Survives(write)
             ? !IsSettled && IsDelayed(Now)
-            : !run.Scenario.IsOrdinaryDay && (Holders.MayBeLost(write) || !run.Promises(Guarantee.WritesSurvive));
+            : !run.Scenario.IsOrdinaryDay
+                && (Holders.MayBeLost(write) || !run.Promises(Guarantee.WritesSurvive));
 }
