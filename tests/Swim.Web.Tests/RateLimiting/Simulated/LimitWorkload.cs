@@ -44,7 +44,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
             new(
                 "keys at their limit",
                 _counts.Values.Count(one => one.LeastRefused is not null),
-                LeastMean: 6
+                LeastMean: 12
             ),
             new("keys over their limit", _counts.Values.Count(one => one.Granted > one.Limit), LeastMean: 0),
             new(
