@@ -46,6 +46,7 @@ public sealed class MisuseTests
             () => _named.HandleData([], null!),
             () => _named.HandleStreamData([], null!),
             () => _named.StreamFailed(Alice, null!),
+            () => _named.PortClosed(Alice, null!),
             () => _driver.Instance.HandleTimer(ProbeTimer(), null!),
         ];
         Assert.All(operations, operation => AssertMissing("runtime", operation));
@@ -60,6 +61,7 @@ public sealed class MisuseTests
         Assert.Throws<ArgumentException>("identity", () => instance.ChangeIdentity(default, runtime));
         Assert.Throws<ArgumentException>("destination", () => instance.Announce(default, runtime));
         Assert.Throws<ArgumentException>("peer", () => instance.StreamFailed(default, runtime));
+        Assert.Throws<ArgumentException>("peer", () => instance.PortClosed(default, runtime));
         Assert.Throws<ArgumentException>("timer", () => instance.HandleTimer(default, runtime));
         Assert.Throws<ArgumentException>(
             "member",

@@ -23,6 +23,8 @@ let private refused =
         "--config lan: 'probe-period=fast' cannot be read; type probe-period=1s"
         "--config local probe-rtt=1s",
         "--config local: probe-rtt must be less than probe-period; type probe-rtt=100ms"
+        "--config simple --fast-crash-detection",
+        "--fast-crash-detection needs local health, confirmed suspicions and a Down that can be refuted; type --config lan, or leave it out"
         "--loss 101", "'101' is not a percentage from 0 to 100; type --loss 5"
         "--loss -1", "'-1' is not a percentage from 0 to 100; type --loss 5"
         "--loss few", "'few' is not a percentage from 0 to 100; type --loss 5"

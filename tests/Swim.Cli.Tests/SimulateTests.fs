@@ -84,6 +84,24 @@ let tests =
 
                 Expect.equal third [ all[2] ] "the third alone"
 
+            testCase "fast crash detection tells a killed process from a lost machine"
+            <| fun () ->
+                let seconds (options: string) =
+                    use document =
+                        JsonDocument.Parse
+                            (Tool.succeed $"simulate --nodes 5 --runs 5 --seconds 30 --json {options}").Output
+
+                    let crashes = document.RootElement.GetProperty "crashes"
+                    crashes.GetProperty("full_dissemination_ms").GetProperty("median").GetDouble() / 1000.0
+
+                Expect.isLessThan (seconds "--kill 1 --fast-crash-detection") 3.0 "its port is closed"
+                Expect.isGreaterThan (seconds "--lose-machine 1 --fast-crash-detection") 4.0 "no report comes"
+
+                Expect.equal
+                    (seconds "--lose-machine 1")
+                    (seconds "--kill 1")
+                    "without the setting, both look the same"
+
             testCase "the checks do not change a run"
             <| fun () ->
                 let outages (printed: Tool.Printed) =

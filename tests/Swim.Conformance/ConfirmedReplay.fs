@@ -91,6 +91,7 @@ let private suspicionOf (observer: Observer) : Suspicion<ModelId> =
             observer.Wanted,
             observer.Pending,
             observer.IsProlonged,
+            false,
             tokenOf observer.Since,
             time observer.Wanted,
             time 0

@@ -76,6 +76,7 @@ let tests tables =
         [
             yield! List.map replayOf tables
             replayOfConfirmed
+            replay CrashReplay.table CrashReplay.compare _.Line (lazy CrashReplay.read ())
             coverage "the shipped order" false tables
             coverage "foca's order" true tables
             parity tables

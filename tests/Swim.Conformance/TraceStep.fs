@@ -152,6 +152,7 @@ module TraceStep =
         // Without digests no member syncs, so nothing follows (R16.2).
         | StreamFailed _ when not rules.Config.Syncs -> TraceStep.Nothing
         | StreamFailed _
+        | PortReportedClosed _
         | Share _
         | AnswerEvent _
         | ChangeState _
@@ -215,6 +216,7 @@ module TraceStep =
         | ReuseDownIdentity
         | ApplyMany _
         | BroadcastNow
+        | PortReportedClosed _
         | BroadcastAccepted _
         | BroadcastsHandled -> ofStep name rules before event effects
         // All other events are about shared items, and the model checks that they change nothing that it knows.

@@ -163,7 +163,7 @@ let private helperPacket (dice: Dice) (core: CheckedMember) : Event<TestId> =
     match probe.Target with
     | ValueSome target when not probe.Helpers.IsEmpty ->
         let message =
-            if dice.Chance 80 then
+            if dice.Chance 50 then
                 Message.forwardedAck target.Identity probe.Number
             else
                 Message.nack probe.Number
@@ -239,6 +239,16 @@ let private operation (dice: Dice) (core: CheckedMember) : Event<TestId> =
             )
         ]
 
+/// R14.12: a report of a closed port. Mostly it is about a suspect, whether its probe has just failed, failed long ago, or never has.
+let private closedPort (dice: Dice) (core: CheckedMember) : Event<TestId> =
+    match
+        State.activeMembers core.State
+        |> Seq.filter (fun one -> one.Status = MemberStatus.Suspect)
+        |> List.ofSeq
+    with
+    | suspects when not suspects.IsEmpty && dice.Chance 80 -> PortReportedClosed (dice.Pick suspects).Identity
+    | _ -> PortReportedClosed(named dice core)
+
 /// Some rules to begin with.
 let rules (dice: Dice) : Rules<TestId> =
     let everySecond members = if dice.Chance 70 then Given.every 1000 members else System.Nullable()
@@ -287,13 +297,21 @@ let step (dice: Dice) (core: CheckedMember) : Event<TestId> * Effect<TestId> lis
     if dice.Chance 1 then
         reconfigure dice core
 
+    // A probe needs several steps in a row to fail with a Nack.
+    let awaitsHelpers = not (core.State.Probe.Answered || core.State.Probe.Helpers.IsEmpty)
+
     match dice.Below 100 with
     | roll when roll < 50 ->
-        let event = if dice.Chance 15 then helperPacket dice core else packet dice core
+        let event =
+            if dice.Chance(if awaitsHelpers then 60 else 15) then
+                helperPacket dice core
+            else
+                packet dice core
+
         event, core.Step event
     | roll when roll < 80 ->
         let timer = timer dice core
         TimerFired timer, core.Fire timer
-    | _ ->
-        let event = operation dice core
+    | roll ->
+        let event = if roll < 84 then closedPort dice core else operation dice core
         event, core.Step event

@@ -97,7 +97,8 @@ let private confirmedBy (accusers: TestId list) (state: State<TestId>) =
 
     let second = System.TimeSpan.FromSeconds 1.0
 
-    let suspicion = Suspicion(null, accusers, 3, 3, false, state.Token, second, 6.0 * second)
+    let suspicion =
+        Suspicion(null, accusers, 3, 3, false, false, state.Token, second, 6.0 * second)
 
     let row = Row.withSuspicion suspicion state.Members.Rows[position]
     state.Members <- MemberTable.setRow (Owner()) position &row state.Members

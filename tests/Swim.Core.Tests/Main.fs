@@ -27,6 +27,7 @@ let private all =
             LocalHealthRules.tests
             RollCallRules.tests
             PatienceRules.tests
+            CrashRules.tests
             SizingRules.tests
             SyncRules.tests
             CorrectionRules.tests

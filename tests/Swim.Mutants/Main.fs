@@ -14,6 +14,7 @@ let private stepsOf compare steps =
 
 let private steps = lazy (Tables.names |> List.collect Tables.read |> stepsOf Replay.compare)
 let private confirmedSteps = lazy (ConfirmedTable.read () |> stepsOf ConfirmedReplay.compare)
+let private crashSteps = lazy (CrashReplay.read () |> stepsOf CrashReplay.compare)
 
 /// The first of the steps in which the core, with this mutant switched on, differs from the model.
 let private caughtBy (number: int) (steps: (unit -> string list) list) =
@@ -34,9 +35,13 @@ let private mutants = Mutants.read System.AppContext.BaseDirectory
 let private mutantTest (number: int, mutant: Mutants.Mutant) =
     testCase $"{mutant.Rule} {mutant.Name}"
     <| fun () ->
-        // R14 and R15 have a table of their own.
+        // R14 and R15 have tables of their own.
         let isConfirmed = mutant.Rule.StartsWith "R14" || mutant.Rule.StartsWith "R15"
-        let steps = if isConfirmed then confirmedSteps else steps
+
+        let steps =
+            if mutant.Rule = "R14.12" then crashSteps
+            elif isConfirmed then confirmedSteps
+            else steps
 
         match caughtBy number steps.Value with
         | Some(step, difference) ->
@@ -55,6 +60,7 @@ let private all =
                 <| fun () ->
                     Expect.isNone (caughtBy 0 steps.Value) "every step is as in the model"
                     Expect.isNone (caughtBy 0 confirmedSteps.Value) "and those of confirmed suspicions"
+                    Expect.isNone (caughtBy 0 crashSteps.Value) "and those of closed ports"
 
             for index, mutant in List.indexed mutants do
                 yield mutantTest (index + 1, mutant)

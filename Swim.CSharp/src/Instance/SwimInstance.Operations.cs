@@ -237,6 +237,24 @@ public sealed partial class SwimInstance<TIdentity>
         Ask(Event<TIdentity>.NewStreamFailed(peer), runtime);
     }
 
+    /// <summary>
+    /// Reports that the machine of a member has answered a datagram with "port unreachable", so that a crashed
+    /// process is declared Down without waiting for its suspicion to time out.
+    /// </summary>
+    /// <remarks>
+    /// Check the port when a member becomes Suspect. The report counts only if a probe of that member has
+    /// failed during the suspicion, and a helper could not reach it either. Any other report changes nothing,
+    /// and neither does any with <see cref="SwimConfig.DownIsFinal"/>.
+    /// </remarks>
+    /// <param name="peer">The member whose port is closed.</param>
+    /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
+    /// <exception cref="ArgumentException">The identity is the default value.</exception>
+    public void PortClosed(TIdentity peer, ISwimRuntime<TIdentity> runtime)
+    {
+        ThrowIfDefault(peer);
+        Ask(Event<TIdentity>.NewPortReportedClosed(peer), runtime);
+    }
+
     private SwimError Receive(ReadOnlySpan<byte> data, PacketChannel channel, ISwimRuntime<TIdentity> runtime)
     {
         var error = _format.Decode(data, channel, out var packet);

@@ -165,13 +165,14 @@ public sealed class SwimSnapshot<TIdentity>
             .Select(row => row.Identity);
 
     /// <summary>Whether the member at this address is Alive, and has answered a probe of this one at some time.</summary>
-    internal bool IsProvenAlive(TIdentity identity)
-    {
-        var position = MemberTable.find(_identities, identity, _state.Members);
-        return position >= 0
-            && _state.Members[position].Status == MemberStatus.Alive
-            && _state.Members.Rows[position].Remarks.HasAnswered;
-    }
+    internal bool IsProvenAlive(TIdentity identity) =>
+        RowAt(identity) is { Status: MemberStatus.Alive, Remarks.HasAnswered: true };
+
+    /// <summary>Whether the member at this address has answered a probe of this one at some time.</summary>
+    internal bool HasAnswered(TIdentity identity) => RowAt(identity) is { Remarks.HasAnswered: true };
+
+    /// <summary>Whether the member at this address is Suspect, and has answered neither our probe nor a helper (R14.12).</summary>
+    internal bool IsUnreachable(TIdentity identity) => RowAt(identity) is { Suspicion.IsUnreachable: true };
 
     /// <summary>The keys that take room, removed ones included (R17.4).</summary>
     internal int StateCount => _state.Shared.Items.Usage.States.Items;
@@ -210,6 +211,11 @@ public sealed class SwimSnapshot<TIdentity>
 
     /// <summary>What decides between two values of one version (R17.2).</summary>
     internal ulong FingerprintOf(TIdentity owner) => _identities.Fingerprint(owner);
+
+    private Row<TIdentity>? RowAt(TIdentity address) =>
+        MemberTable.find(_identities, address, _state.Members) is >= 0 and var position
+            ? _state.Members.Rows[position]
+            : null;
 
     /// <summary>
     /// The entries of the cluster's shared state, in no particular order. The library's own entries are left

@@ -97,6 +97,8 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "DownsStayOnTheirSide" "R14.9" RollCallChecks.downsStayOnTheirSide
             named "OnlyAnswersEndRollCalls" "R14.10" RollCallChecks.onlyAnswersEndRollCalls
             named "TheLoneHaveWaited" "R14.11" RollCallChecks.theLoneHaveWaited
+            named "OnlyHelpersConfirmSilence" "R14.12" CrashChecks.onlyHelpersConfirmSilence
+            named "ClosedPortsEndSuspicions" "R14.12" CrashChecks.closedPortsEndSuspicions
             named "AcksTellTheDigest" "R16.2" SyncChecks.acksTellTheDigest
             named "SyncsTellWhatIsKnown" "R16.3" SyncChecks.syncsTellWhatIsKnown
             named "ItemsAreToldOnce" "R17.2" SharingChecks.itemsAreToldOnce

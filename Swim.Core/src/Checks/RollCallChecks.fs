@@ -167,13 +167,14 @@ module internal RollCallChecks =
                >= min (seen.Before.Health.Score + 1) seen.Rules.Config.MaxLocalHealth
         | _ -> true
 
-    /// R14.9: while we have a contact, and syncs, no Down begins to wait for gossip but that of a member that left.
+    /// R14.9: while we have a contact, and syncs, no Down begins to wait for gossip but that of a member that left, or whose port is closed.
     let downsStayOnTheirSide (seen: Observation<'Id>) : bool =
         let waited (record: MemberRecord<'Id>) =
             not (Observation.forAllUpdates seen.Before (fun entry -> entry.Item <> record))
 
         not seen.Rules.Config.Syncs
         || seen.Before.RollCall.Contact.IsNone
+        || seen.Event.IsPortReportedClosed
         || seen.After.Token <> seen.Before.Token
         || obj.ReferenceEquals(seen.Before.Members, seen.After.Members)
         || Observation.forAllUpdates seen.After (fun entry ->

@@ -139,6 +139,13 @@ module Evidence =
             [ ofExpiry rules before input event.Before ]
         | SwimEventKind.MemberDown when event.Cause = ChangeCause.Probe ->
             [ { about EvidenceKind.Expired event.Before with Silent = [ identity ] } ]
+        | SwimEventKind.MemberDown when event.Cause = ChangeCause.ClosedPort ->
+            [
+                { about EvidenceKind.OwnClosedPortReport (after.Self false) with
+                    Witnesses = [ identity ]
+                }
+                { about EvidenceKind.Expired event.Before with Witnesses = [ after.Identity ] }
+            ]
         | SwimEventKind.MemberDown when event.HasAfter -> [ about EvidenceKind.ToldDown event.After ]
         | _ -> []
 

@@ -24,8 +24,8 @@ type EvidenceKind =
     /// The member refuted a suspicion or a Down record by raising its incarnation.
     | Refuted = 5uy
     // R7.5, R14.7
-    /// The observer declared the member Down, because the suspicion timed out or because no member answered a
-    /// roll call (a ping of several members at once).
+    /// The observer declared the member Down, because the suspicion timed out, its port was closed, or no
+    /// member answered a roll call (a ping of several members at once).
     | Expired = 6uy
     // R2.2
     /// The observer learned from other members that the member is Down.
@@ -76,3 +76,7 @@ type EvidenceKind =
     /// The observer's operating system did not send a packet to the member that the evidence names as its
     /// witness, because it has no route or forbids it. Recordings do not contain this kind.
     | OwnSendFailure = 22uy
+    // R14.12
+    /// The machine of the member that the evidence names as its witness reported that member's port as
+    /// closed, so the observer declared it Down without waiting for the suspicion to time out.
+    | OwnClosedPortReport = 23uy

@@ -105,7 +105,7 @@ type Event<'Id when 'Id: equality> =
     /// Reports that a packet could not be sent to a member over a stream, so that a sync with it falls back
     /// to datagrams.
     | StreamFailed of
-        /// The member that could not be reached over a stream in a `StreamFailed` event.
+        /// The member that a `StreamFailed` or `PortReportedClosed` event is about.
         peer: 'Id
     // R17
     /// Requests that the local member publish its metadata, the value of a key, or an event to all members.
@@ -138,3 +138,9 @@ type Event<'Id when 'Id: equality> =
         change: StateChange *
         /// The key, owner, version and value of the shared state in a `ChangeState` event.
         state: SharedItem<'Id>
+    // R14.12
+    /// Reports that the machine of a member has answered a datagram with "port unreachable". The member is
+    /// then Down at once if a probe of it has failed, through a helper too. Otherwise nothing changes.
+    | PortReportedClosed of
+        /// The member that a `StreamFailed` or `PortReportedClosed` event is about.
+        peer: 'Id

@@ -12,6 +12,7 @@ type internal Suspicion<'Id>
         wanted: int,
         pending: int,
         isProlonged: bool,
+        isUnreachable: bool,
         token: uint64,
         shortest: TimeSpan,
         longest: TimeSpan
@@ -38,6 +39,9 @@ type internal Suspicion<'Id>
     /// Whether it lasts for its longest time once more (R14.3).
     member _.IsProlonged = isProlonged
 
+    /// Whether a probe of ours has failed, and a helper has said that the suspect did not answer it either (R14.12).
+    member _.IsUnreachable = isUnreachable
+
     /// The token of the pending timer. With an old one the suspicion begins its full time again (R7.5).
     member _.Token = token
 
@@ -49,14 +53,29 @@ type internal Suspicion<'Id>
 
     /// The same suspicion with another pending timer.
     member _.Awaiting(next: int, token: uint64) =
-        Suspicion(first, accusers, wanted, next, isProlonged, token, shortest, longest)
+        Suspicion(first, accusers, wanted, next, isProlonged, isUnreachable, token, shortest, longest)
 
     /// The same suspicion, which another member confirms.
     member _.ConfirmedBy(accuser: 'Id) =
-        Suspicion(first, accuser :: accusers, wanted, pending, isProlonged, token, shortest, longest)
+        Suspicion(
+            first,
+            accuser :: accusers,
+            wanted,
+            pending,
+            isProlonged,
+            isUnreachable,
+            token,
+            shortest,
+            longest
+        )
 
     /// The same suspicion, which lasts for its longest time once more (R14.3).
-    member _.Prolonged() = Suspicion(first, accusers, wanted, pending, true, token, shortest, longest)
+    member _.Prolonged() =
+        Suspicion(first, accusers, wanted, pending, true, isUnreachable, token, shortest, longest)
+
+    /// The same suspicion, whose suspect has answered neither us nor a helper (R14.12).
+    member _.Unreachable() =
+        Suspicion(first, accusers, wanted, pending, isProlonged, true, token, shortest, longest)
 
 /// The times of a suspicion.
 [<RequireQualifiedAccess>]

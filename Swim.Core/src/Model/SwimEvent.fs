@@ -27,6 +27,10 @@ type ChangeCause =
     // R18.4
     /// The member table was full, so the record was replaced by that of another member.
     | Displacement = 6uy
+    // R14.12
+    /// A probe of the member failed, and its machine then reported its port as closed. Only a member with
+    /// fast crash detection raises this cause.
+    | ClosedPort = 7uy
 
 // R3.3
 /// The kind of a membership event. The kinds up to `MemberForgotten` are about another member, those from

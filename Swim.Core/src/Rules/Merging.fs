@@ -46,7 +46,7 @@ module internal Merging =
         slot
         (origin: UpdateOrigin)
         : int =
-        if origin.Disseminates && not (Reunion.withholds step &record) then
+        if origin.Disseminates && not (Reunion.withholds step &record origin.Cause) then
             UpdateQueue.enqueue step &record slot
         else
             slot
@@ -169,7 +169,7 @@ module internal Merging =
         merge step origin &record |> ignore
 
     /// R7.5: tells a member that it is Down by this very step.
-    let private tellDown (step: StepContext<'Id>) (identity: 'Id) : unit =
+    let tellDown (step: StepContext<'Id>) (identity: 'Id) : unit =
         if step.Rules.Config.NotifyDownMembers then
             Sending.sendTurnUndead step identity
 

@@ -38,6 +38,7 @@ module internal Probing =
                     Health.change step (blame probe)
 
                 Merging.suspect step target
+                Crashes.noteFailure step probe target
                 ConnectionRules.adjust step ChangeCause.Timer
 
     /// R12.10, R18.4: the number of the next probe. No member can know it from those before, as the answer proves that the

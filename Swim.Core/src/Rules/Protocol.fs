@@ -97,6 +97,7 @@ module Protocol =
             Receiving.applyMany step (if disseminate then UpdateOrigin.gossip else UpdateOrigin.known) updates
         | HealthObserved isHealthy -> Health.observe step isHealthy
         | StreamFailed peer -> Syncing.continueByDatagrams step peer
+        | PortReportedClosed peer -> Crashes.portClosed step peer
         | Share(kind, key, content) -> unlessLeft step (fun step -> Sharing.share step kind key content)
         | AnswerEvent(asked, content) ->
             unlessLeft step (fun step -> Answering.answerEvent step asked content)

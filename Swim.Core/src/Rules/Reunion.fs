@@ -29,10 +29,11 @@ module internal Reunion =
             record
 
     /// Whether this is a Down that stays out of gossip, which would cross a partition the moment it ends. The members on our side
-    /// have the same suspicions, and a sync confirms them.
-    let withholds (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) : bool =
+    /// have the same suspicions, and a sync confirms them. A port that we have seen closed is news for them, though (R14.12).
+    let withholds (step: StepContext<'Id>) (record: inref<MemberRecord<'Id>>) (cause: ChangeCause) : bool =
         record.Status = MemberStatus.Down
         && not record.HasLeft
+        && cause <> ChangeCause.ClosedPort
         && step.Rules.Config.Syncs
         && step.State.RollCall.Contact.IsSome
 

@@ -8,7 +8,14 @@ open Swim
 module internal Suspicions =
 
     /// A suspicion with the sizes that follow from so many members, whose time begins now.
-    let private sized (step: StepContext<'Id>) members first accusers isProlonged : Suspicion<'Id> =
+    let private sized
+        (step: StepContext<'Id>)
+        members
+        first
+        accusers
+        isProlonged
+        isUnreachable
+        : Suspicion<'Id> =
         let wanted = Sizing.confirmations &step.Rules.Config members
         let shortest = Sizing.suspicion &step.Rules.Config members
 
@@ -18,11 +25,21 @@ module internal Suspicions =
             else
                 Sizing.longestSuspicion &step.Rules.Config shortest
 
-        Suspicion(first, accusers, wanted, wanted, isProlonged, step.State.Token, shortest, longest)
+        Suspicion(
+            first,
+            accusers,
+            wanted,
+            wanted,
+            isProlonged,
+            isUnreachable,
+            step.State.Token,
+            shortest,
+            longest
+        )
 
     let private raised (step: StepContext<'Id>) (accuser: Accuser<'Id>) (isNew: bool) : Suspicion<'Id> =
         let members = if isNew then step.KnownMembers + 1 else step.KnownMembers
-        sized step members accuser (if isNull accuser then [] else [ accuser.Identity ]) false
+        sized step members accuser (if isNull accuser then [] else [ accuser.Identity ]) false false
 
     /// What to remember of a suspicion that begins. `isNew` tells whether the suspect was not active before. Without
     /// confirmations there is nothing to remember.
@@ -125,7 +142,10 @@ module internal Suspicions =
     let resize (step: StepContext<'Id>) position : unit =
         let row = step.State.Members.Rows[position]
         let before = row.Suspicion
-        let after = sized step step.KnownMembers before.First before.Accusers before.IsProlonged
+
+        let after =
+            sized step step.KnownMembers before.First before.Accusers before.IsProlonged before.IsUnreachable
+
         await step position after after.Shortest
 
     /// R14.3: whether a suspicion whose timer fired says more of us than of the suspect: no other member confirmed it

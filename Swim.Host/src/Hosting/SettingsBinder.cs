@@ -31,6 +31,7 @@ internal static class SettingsBinder
         ["AloneAfter"] = (from, to) => to.AloneAfter = from.Timeout() ?? to.AloneAfter,
         ["LeasesWaitForSeeds"] = (from, to) => to.LeasesWaitForSeeds = from.Switch() ?? to.LeasesWaitForSeeds,
         ["StrictGuarantees"] = (from, to) => to.StrictGuarantees = from.Switch() ?? to.StrictGuarantees,
+        ["FastCrashDetection"] = (from, to) => to.FastCrashDetection = from.Switch() ?? to.FastCrashDetection,
         ["SeedWarningDelay"] = (from, to) => to.SeedWarningDelay = from.Timeout() ?? to.SeedWarningDelay,
         ["JoinRetryMax"] = (from, to) => to.JoinRetryMax = from.Timeout() ?? to.JoinRetryMax,
         ["SeedRefreshPeriod"] = (from, to) => to.SeedRefreshPeriod = from.Period(),

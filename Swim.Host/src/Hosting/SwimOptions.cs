@@ -183,6 +183,9 @@ public sealed class SwimOptions
     /// <inheritdoc cref="SwimNodeOptions.StrictGuarantees"/>
     public bool StrictGuarantees { get; set; }
 
+    /// <inheritdoc cref="SwimNodeOptions.FastCrashDetection"/>
+    public bool FastCrashDetection { get; set; }
+
     /// <inheritdoc cref="SwimNodeOptions.SeedWarningDelay"/>
     public TimeSpan SeedWarningDelay { get; set; } = SwimNodeOptions.DefaultSeedWarningDelay;
 

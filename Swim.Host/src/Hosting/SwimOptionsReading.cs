@@ -48,6 +48,7 @@ internal static class SwimOptionsReading
             AloneAfter = options.AloneAfter,
             LeasesWaitForSeeds = options.LeasesWaitForSeeds,
             StrictGuarantees = options.StrictGuarantees,
+            FastCrashDetection = options.FastCrashDetection,
             SeedWarningDelay = options.SeedWarningDelay,
             SeedRefreshPeriod = options.SeedRefreshPeriod,
             LeaveTimeout = options.LeaveTimeout,

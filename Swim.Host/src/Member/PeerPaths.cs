@@ -78,6 +78,10 @@ internal sealed class PeerPaths : Feature
     /// <inheritdoc cref="PortChecks.CheckEnded"/>
     public void CheckEnded(NodeIdentity other, Action ended) => _ports.CheckEnded(other, ended);
 
+    /// <inheritdoc cref="PortChecks.CheckCrashed"/>
+    public void CheckCrashed(NodeIdentity other, long probedAt, Action crashed) =>
+        _ports.CheckCrashed(other, probedAt, crashed);
+
     /// <inheritdoc cref="PortChecks.CheckPort"/>
     public void CheckPort(NodeIdentity other, Action<PortVerdict> judged) => _ports.CheckPort(other, judged);
 

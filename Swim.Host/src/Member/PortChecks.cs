@@ -56,6 +56,39 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         }
     }
 
+    /// <summary>
+    /// Checks the port of a member whose probe has failed, and calls back only if no process runs there. The port of a member that has only TCP
+    /// always looks closed. So unless that member has answered our datagrams before, its machine must also refuse the probe's stream (R16.5).
+    /// </summary>
+    public void CheckCrashed(NodeIdentity other, long probedAt, Action crashed)
+    {
+        if (paths.TrustsClosedPort(other, wasConnected: false))
+        {
+            CheckPort(other, Judge);
+        }
+
+        void Judge(PortVerdict verdict)
+        {
+            if (verdict != PortVerdict.Closed)
+            {
+                return;
+            }
+
+            var takesDatagrams =
+                member.Snapshot.HasAnswered(other) && table.Find(other) is not { Detours: > 0 };
+
+            if (takesDatagrams || !member.CanDoWithoutDatagrams)
+            {
+                crashed();
+            }
+            else
+            {
+                var until = member.Clock.After(RefusalTimeout);
+                Await(new ClosedPort(table.FindOrAdd(other), probedAt, until, NeedsRefusal: true, crashed));
+            }
+        }
+    }
+
     /// <summary>Checks the port of a member. The caller must know that <see cref="PeerPaths.TrustsClosedPort"/>.</summary>
     public void CheckPort(NodeIdentity other, Action<PortVerdict> judged) =>
         member.Begin(
@@ -127,7 +160,12 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         var needsRefusal = path.Detours > 0 || paths.HearsOnlyStreams;
         var patience = Math.Min(MinPatience.Ticks + (RoundTripsOfStream * (Now - since)), MaxPatience.Ticks);
         var until = Now + (needsRefusal ? RefusalTimeout.Ticks : patience);
-        _closed.Add(new ClosedPort(path, since, until, needsRefusal, ended));
+        Await(new ClosedPort(path, since, until, needsRefusal, ended));
+    }
+
+    private void Await(ClosedPort port)
+    {
+        _closed.Add(port);
         DueAt = 0;
     }
 

@@ -6,6 +6,14 @@ namespace Swim.Host;
 /// <content>The bounds of the options.</content>
 public sealed partial record SwimNodeOptions
 {
+    /// <summary>The smallest bound of a recording, in bytes: room for several hundred members.</summary>
+    internal const int MinRecordingBytes = 65_536;
+
+    // Room for a header, a signed record and its accuser.
+    internal const int MinSignedPacket = 512;
+
+    private const int MaxAcceptedNames = 7;
+
     /// <summary>Validates all options, and throws if one is out of bounds.</summary>
     /// <exception cref="ArgumentException">A field is out of bounds; the message names it and its bound.</exception>
     public void Validate()
@@ -30,6 +38,11 @@ public sealed partial record SwimNodeOptions
 
         RequirePath(MembersPath, nameof(MembersPath), "to remember nothing");
         Config.Validate();
+        Require(
+            !FastCrashDetection || AllowsFastCrashDetection(WireProtocol?.Adapt(Config) ?? Config),
+            nameof(FastCrashDetection),
+            "needs the preset Lan, Wan or Local, with MaxLocalHealth and SuspicionConfirmations above 0, without DownIsFinal, and without a protocol of foca. Turn it off, or change those"
+        );
         RequireDuration(JoinRetryMax, nameof(JoinRetryMax));
         RequireDuration(JoinRetryMin, nameof(JoinRetryMin));
         Require(
@@ -81,6 +94,10 @@ public sealed partial record SwimNodeOptions
             yield return "The name of the cluster has no effect with a protocol of foca, whose packets carry none, so any cluster can join. Leave the name out.";
         }
     }
+
+    /// <summary>R14.12 needs the Nacks of helpers, the memory of a suspicion, and a Down that can be refuted.</summary>
+    internal static bool AllowsFastCrashDetection(SwimConfig config) =>
+        config is { MaxLocalHealth: > 0, SuspicionConfirmations: > 0, DownIsFinal: false };
 
     private void RequireAdvertised()
     {

@@ -12,16 +12,8 @@ namespace Swim.Host;
 /// <summary>The options of a <see cref="SwimNode"/>. They are validated when the node starts.</summary>
 public sealed partial record SwimNodeOptions
 {
-    /// <summary>The smallest bound of a recording, in bytes: room for several hundred members.</summary>
-    internal const int MinRecordingBytes = 65_536;
-
     /// <summary>The query that every node answers, with nothing: that it answers is the answer.</summary>
     internal const string PingQuery = "ping";
-
-    private const int MaxAcceptedNames = 7;
-
-    // Room for a header, a signed record and its accuser.
-    internal const int MinSignedPacket = 512;
 
     /// <summary>The endpoint to listen on. Port 0 takes a free port.</summary>
     /// <remarks>
@@ -221,6 +213,13 @@ public sealed partial record SwimNodeOptions
     /// The default is <see cref="SwimConfig.Lan"/>.
     /// </summary>
     public SwimConfig Config { get; init; } = SwimConfig.Lan();
+
+    /// <summary>
+    /// Whether a member that has stopped answering is declared Down at once if its machine reports its port as closed.
+    /// Among three or more members, a crashed process is then known in about two seconds. The default is false.
+    /// </summary>
+    /// <remarks>A firewall that rejects all packets of a running member makes that member Down too, until it can refute.</remarks>
+    public bool FastCrashDetection { get; init; }
 
     /// <summary>
     /// The delay before the member first retries its seeds. Each further delay doubles, up to

@@ -321,6 +321,13 @@ internal static partial class Log
     )]
     public static partial void KeysChangedAlone(ILogger logger);
 
+    [LoggerMessage(
+        101,
+        LogLevel.Information,
+        "{Identity} does not answer, and its machine reports its port as closed, so its process has ended"
+    )]
+    public static partial void PortClosed(ILogger logger, NodeIdentity identity);
+
     /// <summary>Logs an event under the number of its kind.</summary>
     public static void Occurred(ILogger logger, in SwimEvent<NodeIdentity> occurred)
     {
@@ -331,6 +338,10 @@ internal static partial class Log
                 break;
             case SwimEventKind.MemberSuspected:
                 Suspected(logger, occurred.Identity, occurred.Cause);
+                break;
+            case SwimEventKind.MemberDown when occurred.Cause == ChangeCause.ClosedPort:
+                PortClosed(logger, occurred.Identity);
+                MemberDown(logger, occurred.Identity);
                 break;
             case SwimEventKind.MemberUpdated:
                 Updated(logger, occurred.After);

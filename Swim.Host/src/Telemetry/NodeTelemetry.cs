@@ -196,7 +196,7 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
             { HasAfter: true, After.Status: MemberStatus.Suspect } => "learned",
             not { HasBefore: true, Before.Status: MemberStatus.Suspect } => null,
             { Kind: SwimEventKind.MemberRefuted } => "refuted",
-            { Cause: ChangeCause.Timer or ChangeCause.Probe } => "expired",
+            { Cause: ChangeCause.Timer or ChangeCause.Probe or ChangeCause.ClosedPort } => "expired",
             _ => null,
         };
 

@@ -26,6 +26,7 @@ const causes = {
   "gossip": "reported by another member",
   "refutation": "by its own refutation",
   "timer": "no refutation in time",
+  "closed-port": "no answer, and its port is closed",
   "displacement": "no room for more members",
 };
 

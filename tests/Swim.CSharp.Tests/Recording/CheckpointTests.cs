@@ -125,6 +125,37 @@ public sealed class CheckpointTests
     }
 
     [Fact]
+    public void A_suspect_stays_unreachable_across_a_checkpoint()
+    {
+        var config = SwimConfig.Lan();
+
+        var bytes = Tape.Write(tape =>
+        {
+            var one = new TapedMember(tape, Self, config);
+            one.Step(CoreEvent.NewApplyMany(new[] { Alive(At(2)), Alive(At(3)) }, true));
+            one.Step(CoreEvent.NewTimerFired(CoreTimer.NewProbeRandomMember(one.State.Token)));
+            var target = one.State.Probe.Target.Value.Identity;
+            one.Step(CoreEvent.NewTimerFired(CoreTimer.NewSendIndirectProbe(target, one.State.Token)));
+            var probe = one.State.Probe;
+            var nack = new PacketHeader<NodeIdentity>(
+                source: probe.Helpers.Head,
+                sourceIncarnation: 0,
+                destination: Self,
+                kind: MessageKind.Nack,
+                named: default,
+                probeNumber: probe.Number,
+                health: 0
+            );
+            one.Step(CoreEvent.NewPacketReceived(Wire.Of(nack, [])));
+            tape.Checkpoint(0, 0, config, one.State);
+            one.Step(CoreEvent.NewPortReportedClosed(target));
+            Assert.Equal(1, one.State.Members.ActiveCount);
+        });
+
+        Assert.All(Tape.Replayed(bytes), step => Assert.Null(step.Difference));
+    }
+
+    [Fact]
     public void Payloads_are_in_a_checkpoint_only_if_asked_for()
     {
         var config = SwimConfig.Simple();

@@ -102,8 +102,9 @@ internal sealed class AnyEvents(Random random)
     }
 
     private CoreEvent Operation(State<NodeIdentity> state) =>
-        random.Next(17) switch
+        random.Next(18) switch
         {
+            17 => CoreEvent.NewPortReportedClosed(AnyMember(state)),
             0 => CoreEvent.NewAnnounceTo(AnyMember(state)),
             1 => CoreEvent.GossipNow,
             2 or 3 => CoreEvent.BroadcastNow,

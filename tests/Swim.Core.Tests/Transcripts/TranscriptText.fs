@@ -109,6 +109,7 @@ let trigger (stepping: TestId) (event: Event<TestId>) : string =
     | Share(kind, name, _) -> $"caller: Share {kind} {name}"
     | AnswerEvent(asked, _) -> $"caller: AnswerEvent {asked.Key}"
     | ChangeState(change, state) -> $"host: ChangeState {change} {state.Key}"
+    | PortReportedClosed peer -> $"host: the port of {identity peer} is closed"
     | StreamFailed peer -> $"host: no stream to {identity peer}"
     | BroadcastAccepted _ -> "broadcast handler: BroadcastAccepted"
     | BroadcastsHandled -> "broadcast handler: BroadcastsHandled"

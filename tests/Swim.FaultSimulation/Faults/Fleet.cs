@@ -194,6 +194,7 @@ internal sealed class Fleet(FaultRun run)
             {
                 Seeds = [SeedAddress.Parse(SeedName)],
                 StrictGuarantees = run.Scenario.IsStrict,
+                FastCrashDetection = run.Scenario.DetectsCrashesFast,
                 Messaging = new() { ResumeTime = TimeSpan.FromSeconds(run.Scenario.ResumeSeconds) },
             }
         );

@@ -35,6 +35,9 @@ internal sealed record Scenario(
     /// <summary>Whether all instances have <see cref="SwimNodeOptions.StrictGuarantees"/>. The faults of a seed are the same in both modes.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>Whether all instances have <see cref="SwimNodeOptions.FastCrashDetection"/>, as with a third of the seeds of each <see cref="RunKind"/>.</summary>
+    public bool DetectsCrashesFast { get; init; }
+
     /// <summary>Whether an instance is stopped only while another is ready, as by an orchestrator with a readiness probe.</summary>
     public bool AwaitsReadiness { get; init; }
 
@@ -68,6 +71,7 @@ internal sealed record Scenario(
         return scenario with
         {
             Faults = [.. scenario.Faults.Where(one => one.Kind != LifecycleFaults.Rejoin)],
+            DetectsCrashesFast = randomSeed % 3 == 2,
         };
     }
 
@@ -259,7 +263,7 @@ internal sealed record Scenario(
         };
 
     public override string ToString() =>
-        $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasPartialWitness ? "some with" : HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key";
+        $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasPartialWitness ? "some with" : HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key{(DetectsCrashesFast ? ", with fast crash detection" : "")}";
 
     private static IEnumerable<FaultKind> KindsFor(bool hasWitness) =>
         FaultKind.All.Where(kind => hasWitness || !DatabaseFaults.All.Contains(kind));

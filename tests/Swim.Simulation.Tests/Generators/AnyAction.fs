@@ -40,7 +40,8 @@ let private shared: Gen<SharedItemKind * string * int> =
 let any: Gen<ScenarioAction> =
     Gen.frequency
         [
-            onNode 12 ScenarioAction.Crash
+            onNode 9 ScenarioAction.Crash
+            onNode 3 ScenarioAction.LoseMachine
             onNode 12 ScenarioAction.Restart
             onNode 8 ScenarioAction.RestartSame
             onNode 8 ScenarioAction.Leave
@@ -86,6 +87,7 @@ let fit (nodes: int) (action: ScenarioAction) : ScenarioAction option =
 
     match action with
     | ScenarioAction.Crash node -> Some(ScenarioAction.Crash(one node))
+    | ScenarioAction.LoseMachine node -> Some(ScenarioAction.LoseMachine(one node))
     | ScenarioAction.Restart node -> Some(ScenarioAction.Restart(one node))
     | ScenarioAction.RestartSame node -> Some(ScenarioAction.RestartSame(one node))
     | ScenarioAction.RestartBehind node -> Some(ScenarioAction.RestartBehind(one node))

@@ -43,11 +43,13 @@ module AnyScenario =
             and! beginning = Draw.between 0 2
             and! quality = Draw.mostly (Gen.constant Quality.perfect) 50 AnyQuality.any
             and! config = AnyConfig.any 10
+            and! isFast = Gen.bool
 
             return
                 {
                     Nodes = nodes
                     Config = config
+                    FastCrashDetection = isFast
                     Beginning =
                         match beginning with
                         | 0 -> Joined

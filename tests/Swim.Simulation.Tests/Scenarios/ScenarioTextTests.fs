@@ -109,7 +109,7 @@ type private ScenarioDraw() =
         let node = draw.From(1, nodes)
         let other = draw.From(1, nodes)
 
-        match draw.From(0, 28) with
+        match draw.From(0, 29) with
         | 0 -> ScenarioAction.Crash node
         | 1 -> ScenarioAction.Restart node
         | 2 -> ScenarioAction.RestartSame node
@@ -135,6 +135,7 @@ type private ScenarioDraw() =
         | 24 -> ScenarioAction.Deafen(node, draw.Probability(), draw.Nodes nodes)
         | 25 -> ScenarioAction.Forge(node, other :: draw.Nodes nodes)
         | 28 -> ScenarioAction.LoseGossip(draw.Probability())
+        | 29 -> ScenarioAction.LoseMachine node
         | 26 -> ScenarioAction.Streams(draw.Flip())
         | 27 ->
             let kind = draw.OneOf [ SharedItemKind.Event; SharedItemKind.State; SharedItemKind.Metadata ]
@@ -150,6 +151,7 @@ type private ScenarioDraw() =
         {
             Nodes = nodes
             Config = draw.Config nodes
+            FastCrashDetection = draw.Flip()
             Beginning = draw.OneOf [ Joining; Joined; JoiningWithin length ]
             Quality = draw.Quality()
             Actions = []
@@ -233,6 +235,7 @@ let tests =
                                 ProbePeriod = TimeSpan.FromMilliseconds 250.0
                                 PeriodicGossip = Nullable()
                             }
+                        FastCrashDetection = false
                         Beginning = JoiningWithin(seconds 0.5)
                         Quality =
                             {

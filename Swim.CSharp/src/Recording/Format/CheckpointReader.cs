@@ -112,7 +112,13 @@ internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
     {
         var wanted = reader.Int32();
         var pending = reader.Int32();
-        var isProlonged = reader.Flag();
+        var marks = reader.Byte();
+
+        if (marks > 3)
+        {
+            reader.Fail();
+        }
+
         var token = reader.Varint();
         var shortest = TimeSpan.FromTicks(reader.Int64());
         var longest = TimeSpan.FromTicks(reader.Int64());
@@ -122,7 +128,8 @@ internal sealed class CheckpointReader<TIdentity>(ICodec<TIdentity> codec)
             accusers,
             wanted,
             pending,
-            isProlonged,
+            isProlonged: (marks & 1) != 0,
+            isUnreachable: (marks & 2) != 0,
             token,
             shortest,
             longest

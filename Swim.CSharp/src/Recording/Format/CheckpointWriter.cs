@@ -132,7 +132,7 @@ internal sealed class CheckpointWriter<TIdentity>(ICodec<TIdentity> codec, bool 
             {
                 writer.Varint((ulong)suspicion.Wanted);
                 writer.Varint((ulong)suspicion.Pending);
-                writer.Flag(suspicion.IsProlonged);
+                writer.Byte((byte)((suspicion.IsProlonged ? 1 : 0) | (suspicion.IsUnreachable ? 2 : 0)));
                 writer.Varint(suspicion.Token);
                 writer.Varint((ulong)suspicion.Shortest.Ticks);
                 writer.Varint((ulong)suspicion.Longest.Ticks);

@@ -27,6 +27,7 @@ internal enum EventKind : byte
 
     /// <summary>The age of one item in the event that follows (R17.11).</summary>
     Age = 17,
+    PortReportedClosed = 18,
 }
 
 /// <summary>The kind of each event of the core.</summary>
@@ -46,7 +47,7 @@ internal static class EventKinds
 
     private static EventKind[] MakeTable()
     {
-        var table = new EventKind[16];
+        var table = new EventKind[17];
         table[Event<int>.Tags.PacketReceived] = EventKind.PacketReceived;
         table[Event<int>.Tags.TimerFired] = EventKind.TimerFired;
         table[Event<int>.Tags.AnnounceTo] = EventKind.AnnounceTo;
@@ -63,6 +64,7 @@ internal static class EventKinds
         table[Event<int>.Tags.Share] = EventKind.Share;
         table[Event<int>.Tags.AnswerEvent] = EventKind.AnswerEvent;
         table[Event<int>.Tags.ChangeState] = EventKind.ChangeState;
+        table[Event<int>.Tags.PortReportedClosed] = EventKind.PortReportedClosed;
         return table;
     }
 }

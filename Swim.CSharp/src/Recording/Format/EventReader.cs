@@ -52,6 +52,8 @@ internal sealed class EventReader<TIdentity>(ICodec<TIdentity> codec)
                 return ReadFrame(ref reader, PacketChannel.Stream);
             case EventKind.StreamFailed:
                 return Event<TIdentity>.NewStreamFailed(reader.ReadIdentity(codec));
+            case EventKind.PortReportedClosed:
+                return Event<TIdentity>.NewPortReportedClosed(reader.ReadIdentity(codec));
             case EventKind.TimerFired:
                 return reader.ReadTimer(codec) is { } timer ? Event<TIdentity>.NewTimerFired(timer) : null;
             case EventKind.AnnounceTo:

@@ -35,6 +35,7 @@ internal sealed class EventWriter<TIdentity>(ICodec<TIdentity> codec, bool keeps
                 writer.WriteTimer(codec, happened.timer!);
                 break;
             case EventKind.StreamFailed:
+            case EventKind.PortReportedClosed:
                 writer.WriteIdentity(codec, happened.peer!);
                 break;
             case EventKind.AnnounceTo:

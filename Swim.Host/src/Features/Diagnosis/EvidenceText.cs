@@ -44,6 +44,7 @@ internal static class EvidenceText
             EvidenceKind.OwnContact when piece.Witnesses.Count > 0 => $"hears {Names(piece.Witnesses)}",
             EvidenceKind.OwnContact => "stops waiting for an answer",
             EvidenceKind.OwnConnectionRefused => $"is refused a connection to {Names(piece.Witnesses)}",
+            EvidenceKind.OwnClosedPortReport => $"finds the port of {Names(piece.Witnesses)} closed",
             EvidenceKind.OwnSendFailure =>
                 "cannot send to a member, because its operating system has no route or forbids it",
             var other => other.ToString(),

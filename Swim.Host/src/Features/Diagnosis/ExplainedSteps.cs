@@ -12,6 +12,7 @@ internal static class ExplainedSteps
             {
                 EvidenceKind.OwnContact => false,
                 EvidenceKind.OwnConnectionRefused => incident.IsRefusal(piece),
+                EvidenceKind.OwnClosedPortReport => incident.IsClosedPort(piece),
                 >= EvidenceKind.OwnImpairment => accusers.Contains(piece.Observer),
                 _ => IsOfSplit(piece),
             }
@@ -23,10 +24,19 @@ internal static class ExplainedSteps
         var own = incident.Own.Where(piece =>
             piece.Kind
                 is >= EvidenceKind.OwnRefutation
-                    and not (EvidenceKind.OwnContact or EvidenceKind.OwnConnectionRefused)
+                    and not (
+                        EvidenceKind.OwnContact
+                        or EvidenceKind.OwnConnectionRefused
+                        or EvidenceKind.OwnClosedPortReport
+                    )
             || IsOfSplit(piece)
         );
-        var pieces = about.Concat(own).Concat(around).OrderBy(piece => piece.Time);
+
+        // A closed port and the Down that it causes have the same time.
+        var pieces = about
+            .Concat(own)
+            .Concat(around)
+            .OrderBy(piece => (piece.Time, piece.Kind != EvidenceKind.OwnClosedPortReport));
 
         // A hiccup before the trouble must not stand for the pause that caused it.
         var alike = pieces.GroupBy(piece => (KeyOf(piece), piece.Time < incident.About[0].Time));
@@ -71,7 +81,7 @@ internal static class ExplainedSteps
             < EvidenceKind.OwnRefutation => (piece.Kind, piece.Member),
             // A loaded machine is late again and again.
             EvidenceKind.OwnImpairment or EvidenceKind.OwnRecovery => (piece.Kind, piece.Observer),
-            EvidenceKind.OwnConnectionRefused => (
+            EvidenceKind.OwnConnectionRefused or EvidenceKind.OwnClosedPortReport => (
                 piece.Kind,
                 piece.Witnesses is [var first, ..] ? first : default
             ),

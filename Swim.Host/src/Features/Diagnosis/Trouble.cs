@@ -38,6 +38,10 @@ internal sealed record Trouble(SwimCause Cause, string Text)
                 $"{member} restarted with a clock that was behind, so the other members ignored it as an older process until it renewed its identity"
             ),
             { IsBackAsAnother: true } => Restarted(incident),
+            { HadClosedPort: true, IsBack: true } => new(
+                SwimCause.Partition,
+                $"{member} was declared down because its port was reported as closed, but the same process answered again. Look for a firewall that rejected its packets at {Time(incident.Began)}, and let it drop packets instead, or turn FastCrashDetection off."
+            ),
             { IsOutOfReach: true } => WrongAddress(
                 $"{member} can send packets, but no member ever reached it at that address"
             ),
@@ -147,9 +151,15 @@ internal sealed record Trouble(SwimCause Cause, string Text)
                 $" {Few(accusers)} could still reach each other, so the missing members have stopped or are behind a network partition.",
             _ => "",
         };
-        var text = incident.IsRefusing
-            ? $"{member} crashed: it stopped answering at {began}, and its machine refused a connection, so most likely the machine is up and the process has exited. Check its last log entries.{together}"
-            : $"{member} crashed, or its machine or network did: it stopped answering all others at {began}, and has not been heard from since.{together}{doubt} Check its machine and its last log entries.";
+        var text = incident switch
+        {
+            { HadClosedPort: true } =>
+                $"{member} crashed: it stopped answering at {began}, and its machine reported its port as closed, so the machine is up and the process has exited. Check its last log entries.{together}",
+            { IsRefusing: true } =>
+                $"{member} crashed: it stopped answering at {began}, and its machine refused a connection, so most likely the machine is up and the process has exited. Check its last log entries.{together}",
+            _ =>
+                $"{member} crashed, or its machine or network did: it stopped answering all others at {began}, and has not been heard from since.{together}{doubt} Check its machine and its last log entries.",
+        };
         return new(SwimCause.Crashed, text);
     }
 }

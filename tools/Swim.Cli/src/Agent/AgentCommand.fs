@@ -85,6 +85,7 @@ module AgentCommand =
                     WantedEncryption = (keys |> Option.map (fun _ -> options.Encryption) |> Option.toNullable),
                     AcknowledgedChecks = Array.ofList options.Acknowledged,
                     Signing = options.Signing,
+                    FastCrashDetection = options.FastCrashDetection,
                     WireProtocol = Option.toObj options.Wire,
                     Name = Option.toObj options.Name,
                     Tags = options.Tags,

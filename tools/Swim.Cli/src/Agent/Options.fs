@@ -32,6 +32,7 @@ type Options =
         Name: string option
         Tags: Map<string, string>
         Config: Swim.SwimConfig
+        FastCrashDetection: bool
         LogLevel: LogLevel
         /// The interval at which the statistics are printed, if they are.
         Stats: TimeSpan option
@@ -63,6 +64,10 @@ module Options =
         // Reading a configuration takes regular expressions and the tables of the simulator.
         | None, [ "lan" ] -> SwimConfig.Lan()
         | _ -> Values.config "--config" (Option.defaultValue 16 nodes) words
+
+    let private fastCrashDetection (arguments: ParseResults<AgentArgument>) : bool =
+        arguments.Contains AgentArgument.FastCrashDetection
+        && Values.fastCrashDetection (config arguments)
 
     /// What becomes of the recording of an earlier start is up to the member.
     let private recording (text: string) : string =
@@ -158,6 +163,7 @@ module Options =
             [
                 "--keys", arguments.Contains AgentArgument.Keys
                 "--signing", arguments.Contains AgentArgument.Signing
+                "--fast-crash-detection", arguments.Contains AgentArgument.FastCrashDetection
                 "--name", arguments.Contains AgentArgument.Name
                 "--tag", arguments.Contains AgentArgument.Tag
             ]
@@ -251,6 +257,7 @@ module Options =
             Name = arguments.TryGetResult AgentArgument.Name
             Tags = arguments.GetResults AgentArgument.Tag |> Values.tags "--tag"
             Config = config arguments
+            FastCrashDetection = fastCrashDetection arguments
             LogLevel = arguments.GetResult(AgentArgument.LogLevel, "warning") |> Values.logLevel "--log-level"
             Stats =
                 arguments.TryGetResult AgentArgument.Stats

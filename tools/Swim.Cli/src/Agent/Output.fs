@@ -66,6 +66,8 @@ module Output =
                     $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} previous {previous}"
                 | None when event.Kind = SwimEventKind.MemberDown && event.Cause = Some ChangeCause.Leave ->
                     $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} (left the cluster)"
+                | None when event.Kind = SwimEventKind.MemberDown && event.Cause = Some ChangeCause.ClosedPort ->
+                    $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity} (its port is closed)"
                 | None -> $"{now ()} {EnumNames.Hyphenated event.Kind} {event.Identity}"
 
             member _.Lost(lines, _) =

@@ -124,6 +124,12 @@ module Values =
             | Ok config -> config
             | Error reason -> Fail.usage $"{option} {name}: {reason}"
 
+    /// Reads `--fast-crash-detection`, which is true unless these parameters rule it out.
+    let fastCrashDetection (config: SwimConfig) : bool =
+        SwimNodeOptions.AllowsFastCrashDetection config
+        || Fail.usage
+            "--fast-crash-detection needs local health, confirmed suspicions and a Down that can be refuted; type --config lan, or leave it out"
+
     /// A path as one types it. Every shell takes double quotes, those of Windows too.
     let typedPath (path: string) : string = if path.Contains ' ' then $"\"{path}\"" else path
 

@@ -164,5 +164,6 @@ module internal Report =
 
         match view.Previous with
         | null when view.Kind = "member-down" && view.Cause = "leave" -> $"{line} (left the cluster)"
+        | null when view.Kind = "member-down" && view.Cause = "closed-port" -> $"{line} (its port is closed)"
         | null -> line
         | previous -> $"{line} previous {previous}"

@@ -96,6 +96,7 @@ module StepText =
             $"asked to apply {listed (Seq.map record updates)}{purpose}"
         | HealthObserved isHealthy -> if isHealthy then "its host keeps up again" else "its host runs late"
         | StreamFailed peer -> $"no stream leads to {peer}"
+        | PortReportedClosed peer -> $"the port of {peer} is closed"
         | Share(kind, name, content) -> $"asked to share {kind} '{name}' of {content.Length} bytes"
         | ChangeState(StateChange.Fetch, item) -> $"asked to fetch the shared state of {item.Owner}"
         | ChangeState((StateChange.SayAt | StateChange.SayPastLimit | StateChange.SayEvent), item) ->

@@ -93,6 +93,8 @@ module Options =
         | SimulateArgument.Loss text -> [ "--loss"; text ]
         | SimulateArgument.Latency text -> [ "--latency"; text ]
         | SimulateArgument.Kill words -> "--kill" :: words
+        | SimulateArgument.LoseMachine words -> "--lose-machine" :: words
+        | SimulateArgument.FastCrashDetection -> [ "--fast-crash-detection" ]
         | SimulateArgument.Pause words -> "--pause" :: words
         | SimulateArgument.Partition words -> "--partition" :: words
         | SimulateArgument.Seconds seconds -> [ "--seconds"; string seconds ]

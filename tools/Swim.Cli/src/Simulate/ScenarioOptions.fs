@@ -37,6 +37,7 @@ module ScenarioOptions =
         nodes
         (length: TimeSpan)
         (kills: Fault list)
+        (losses: Fault list)
         (pauses: Fault list)
         (partitions: Fault list)
         =
@@ -49,11 +50,13 @@ module ScenarioOptions =
                 Fail.usage
                     $"{option} at {ValueText.duration (at fault)} is after the end, at {ValueText.duration length}; type an earlier time, or more --seconds"
 
-        let asked = kills @ pauses @ partitions |> List.sumBy (fun fault -> fault.Count)
+        let asked = kills @ losses @ pauses @ partitions |> List.sumBy (fun fault -> fault.Count)
 
         if asked > nodes - 1 then
+            let lost = if List.isEmpty losses then "" else " --lose-machine,"
+
             Fail.usage
-                $"--kill, --pause and --partition concern {asked} members, but there are {nodes}, and one has to observe them; type --nodes {asked + 1}"
+                $"--kill,{lost} --pause and --partition concern {asked} members, but there are {nodes}, and one has to observe them; type --nodes {asked + 1}"
 
         let mutable last = nodes
 
@@ -67,6 +70,12 @@ module ScenarioOptions =
 
                 for node in take fault do
                     at fault, ScenarioAction.Crash node
+
+            for fault in losses do
+                check "--lose-machine" fault
+
+                for node in take fault do
+                    at fault, ScenarioAction.LoseMachine node
 
             for fault in pauses do
                 check "--pause" fault
@@ -101,6 +110,10 @@ module ScenarioOptions =
             arguments.GetResults SimulateArgument.Kill
             |> List.map (Fault.read "--kill" "1 at 20s" false)
 
+        let losses =
+            arguments.GetResults SimulateArgument.LoseMachine
+            |> List.map (Fault.read "--lose-machine" "1 at 20s" false)
+
         let pauses =
             arguments.GetResults SimulateArgument.Pause
             |> List.map (Fault.read "--pause" "2 at 20s for 10s" true)
@@ -111,7 +124,7 @@ module ScenarioOptions =
 
         // Without any fault there is nothing to measure.
         let kills =
-            if nodes > 1 && List.isEmpty (kills @ pauses @ partitions) then
+            if nodes > 1 && List.isEmpty (kills @ losses @ pauses @ partitions) then
                 [ { Count = 1; At = None; For = None } ]
             else
                 kills
@@ -119,6 +132,8 @@ module ScenarioOptions =
         {
             Nodes = nodes
             Config = config
+            FastCrashDetection =
+                arguments.Contains SimulateArgument.FastCrashDetection && Values.fastCrashDetection config
             // Members that start at the same time would probe, and detect, in lockstep.
             Beginning = JoiningWithin(min length config.ProbePeriod)
             Quality =
@@ -132,7 +147,7 @@ module ScenarioOptions =
             Actions = []
             Length = length
         }
-        |> Scenario.withActions (actionsOf nodes length kills pauses partitions)
+        |> Scenario.withActions (actionsOf nodes length kills losses pauses partitions)
 
     let private fromFile (path: string) : Scenario =
         let text =
@@ -157,9 +172,11 @@ module ScenarioOptions =
         [
             "--nodes", arguments.Contains SimulateArgument.Nodes
             "--config", arguments.Contains SimulateArgument.Config
+            "--fast-crash-detection", arguments.Contains SimulateArgument.FastCrashDetection
             "--loss", arguments.Contains SimulateArgument.Loss
             "--latency", arguments.Contains SimulateArgument.Latency
             "--kill", arguments.Contains SimulateArgument.Kill
+            "--lose-machine", arguments.Contains SimulateArgument.LoseMachine
             "--pause", arguments.Contains SimulateArgument.Pause
             "--partition", arguments.Contains SimulateArgument.Partition
             "--seconds", arguments.Contains SimulateArgument.Seconds

@@ -108,6 +108,7 @@ module TextReport =
     let private about (options: Options) =
         let scenario = options.Scenario
         let config = ConfigText.print scenario.Nodes scenario.Config
+        let detection = if scenario.FastCrashDetection then ", fast crash detection" else ""
         let network = QualityText.print scenario.Quality
         let last = options.FirstRandomSeed + uint64 options.Runs - 1UL
         let plural = if scenario.Nodes = 1 then "member" else "members"
@@ -119,7 +120,7 @@ module TextReport =
                 $"{options.Runs} runs, random seeds {options.FirstRandomSeed} to {last}"
 
         [
-            $"{scenario.Nodes} {plural}, config {config}, network {network}"
+            $"{scenario.Nodes} {plural}, config {config}{detection}, network {network}"
             $"{ValueText.duration scenario.Length} a run, {runs}"
         ]
 

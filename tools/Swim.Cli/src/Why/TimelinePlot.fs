@@ -20,6 +20,7 @@ module internal TimelinePlot =
     let private colour (kind: string) : string =
         match Option.ofNullable (EnumNames.Parse<EvidenceKind> kind) with
         | Some EvidenceKind.Expired
+        | Some EvidenceKind.OwnClosedPortReport
         | Some EvidenceKind.OwnIsolation
         | Some EvidenceKind.ToldDown -> "#D55E00"
         | Some EvidenceKind.Suspected

@@ -21,6 +21,8 @@ type Scenario =
         Nodes: int
         /// The parameters of all members.
         Config: SwimConfig
+        /// Whether members check the port of a member whose probe has failed (R14.12).
+        FastCrashDetection: bool
         Beginning: Beginning
         /// The network at the start.
         Quality: Quality
@@ -38,6 +40,7 @@ module Scenario =
         {
             Nodes = nodes
             Config = config
+            FastCrashDetection = false
             Beginning = Joining
             Quality = Quality.perfect
             Actions = []

@@ -6,8 +6,10 @@ open Swim
 /// What a scenario does to a member or to the network. Members are numbered from 1.
 [<RequireQualifiedAccess>]
 type ScenarioAction =
-    /// The process ends without sending anything.
+    /// The process ends without sending anything. Its machine stays up, and reports its port as closed.
     | Crash of node: int
+    /// The process ends with its machine, which answers nothing until the member starts again.
+    | LoseMachine of node: int
     /// The process starts again under a newer identity (R12.12) and joins as it did at first.
     | Restart of node: int
     /// The process starts again under the identity that it had: an operator's mistake.
@@ -75,6 +77,7 @@ module ScenarioAction =
     let nodesOf (action: ScenarioAction) : int list =
         match action with
         | ScenarioAction.Crash node
+        | ScenarioAction.LoseMachine node
         | ScenarioAction.Restart node
         | ScenarioAction.RestartSame node
         | ScenarioAction.RestartBehind node

@@ -33,6 +33,9 @@ type Node<'Id when 'Id: equality> internal (number: int, timeline: Timeline<'Id>
 
     member val IsRunning = false with get, set
 
+    /// Whether the machine has ended too, so that it reports no closed port.
+    member val IsLost = false with get, set
+
     /// Whether the member left the cluster.
     member val HasLeft = false with get, set
 

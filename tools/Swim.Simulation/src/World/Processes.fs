@@ -15,6 +15,7 @@ type internal Processes<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
         runner: StepRunner<'Id>,
         transport: Transport<'Id>,
         joining: Joining<'Id>,
+        ports: PortChecks<'Id> option,
         timeline: Timeline<'Id>,
         trace: RunTrace,
         observer: IRunObserver<'Id>
@@ -29,6 +30,7 @@ type internal Processes<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
         let effects = NodeEffects(node, randomSeed, transport, joining, timeline, trace)
         node.Driver <- MemberDriver(rules, state, runner, effects)
         node.Driver.Observe(NodeSteps(node, timeline, trace, observer))
+        ports |> Option.iter (fun ports -> node.Driver.Observe(ports.ObserverOf node))
 
     let dropHeldBack (node: Node<'Id>) =
         for datagram in Seq.append node.Arrived node.Unsent do
@@ -56,6 +58,7 @@ type internal Processes<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
         node.LateSign <- 0
         joining.Start node
         node.IsRunning <- true
+        node.IsLost <- false
         node.HasLeft <- false
         node.ClockRate <- 1_000_000
         node.Lateness <- Fixed TimeSpan.Zero

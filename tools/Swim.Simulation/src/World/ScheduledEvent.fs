@@ -15,6 +15,8 @@ type internal ScheduledEventKind =
     | LatenessOver = 7uy
     | StreamArrival = 8uy
     | StreamFailure = 9uy
+    | PortCheckArrival = 10uy
+    | ClosedPortReport = 11uy
 
 /// Something that will happen at a known time. One flat struct for all kinds, so that the queue allocates
 /// nothing for it.
@@ -27,7 +29,7 @@ type internal ScheduledEvent<'Id> =
         /// The process that it belongs to (`Node.Life`): a process that ended has no timers.
         Life: int
         /// The length of the packet in bytes, the decision about joining (`Node.JoinDecision`), the sign that the process
-        /// runs late (`Node.LateSign`), the member that no stream leads to, or 1 for a timer that is very late.
+        /// runs late (`Node.LateSign`), the member that no stream leads to or whose port is checked, or 1 for a timer that is very late.
         Number: int
         Bytes: byte[]
         Timer: Timer<'Id>

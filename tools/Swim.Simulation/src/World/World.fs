@@ -9,7 +9,7 @@ open Swim.Core
 ///
 /// The world owns the parts of a run and decides which of them an event of the timeline, or an action of the
 /// scenario, is for. The parts, each of which uses those before it only: `Network` and `Timeline`;
-/// `Transport` (packets), `Joining` (when to ask the seeds), `Anomalies` (paused and frozen members), `Processes`
+/// `Transport` (packets), `Joining` (when to ask the seeds), `Anomalies` (paused and frozen members), `PortChecks`, `Processes`
 /// (starts and crashes; it gives each member a `MemberDriver` with its `NodeEffects` and `NodeSteps`).
 [<Sealed>]
 type World<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
@@ -33,8 +33,14 @@ type World<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
     let joining = Joining(scheme, scenario.Nodes, scenario.Config, randomSeed, timeline)
     let anomalies = Anomalies(transport, timeline)
 
+    let ports =
+        if scenario.FastCrashDetection then
+            Some(PortChecks(scheme, network, timeline))
+        else
+            None
+
     let processes =
-        Processes(scheme, rules, randomSeed, runner, transport, joining, timeline, trace, observer)
+        Processes(scheme, rules, randomSeed, runner, transport, joining, ports, timeline, trace, observer)
 
     // A clock that is behind gives an older generation, so there is one for each such start.
     let firstGeneration =
@@ -183,6 +189,9 @@ type World<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
         | ScenarioAction.Link(from, towards, quality) -> network.SetLink(from, towards, quality)
         | ScenarioAction.Mute(number, loss) -> network.Mute(number, loss)
         | ScenarioAction.Deafen(number, loss, hears) -> network.Deafen(number, loss, hears)
+        | ScenarioAction.LoseMachine number ->
+            nodes[number - 1].IsLost <- true
+            processes.Crash nodes[number - 1]
         | ScenarioAction.Restart number ->
             let node = nodes[number - 1]
             restart node (nextGeneration node) true
@@ -226,6 +235,8 @@ type World<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
                     if event.Number = node.JoinDecision then
                         joining.Decide node
                 | ScheduledEventKind.LatenessOver -> anomalies.LatenessOver(node, event.Number)
+                | ScheduledEventKind.PortCheckArrival -> ports.Value.Arrive(node, nodes[event.Number - 1])
+                | ScheduledEventKind.ClosedPortReport -> ports.Value.Report(node, event.Number)
                 | _ -> recover node
 
     /// Schedules the actions of the scenario and starts the members.

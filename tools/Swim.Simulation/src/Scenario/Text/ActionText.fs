@@ -20,6 +20,7 @@ module ActionText =
     let print (action: ScenarioAction) : string =
         match action with
         | ScenarioAction.Crash node -> $"crash {node}"
+        | ScenarioAction.LoseMachine node -> $"lose-machine {node}"
         | ScenarioAction.Restart node -> $"restart {node}"
         | ScenarioAction.RestartSame node -> $"restart-same {node}"
         | ScenarioAction.RestartBehind node -> $"restart-behind {node}"
@@ -86,6 +87,7 @@ module ActionText =
             "heal", "heal"
             "streams", "streams off"
             "lose-gossip", "lose-gossip 50%"
+            "lose-machine", "lose-machine 3"
             "network", "network latency 1ms..5ms loss 5%"
             "link", "link 1 -> 2 loss 50%"
         ]
@@ -180,6 +182,7 @@ module ActionText =
 
         match words with
         | [ "crash"; members ] -> each "crash" members (Some ScenarioAction.Crash)
+        | [ "lose-machine"; members ] -> each "lose-machine" members (Some ScenarioAction.LoseMachine)
         | [ "restart"; members ] -> each "restart" members (Some ScenarioAction.Restart)
         | [ "restart-same"; members ] -> each "restart-same" members (Some ScenarioAction.RestartSame)
         | [ "restart-behind"; members ] -> each "restart-behind" members (Some ScenarioAction.RestartBehind)

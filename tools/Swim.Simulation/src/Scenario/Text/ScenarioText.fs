@@ -76,6 +76,7 @@ module ScenarioText =
             "begin", "begin joining, begin joining within 5s, or begin joined"
             "network", "network latency 1ms..5ms loss 5%"
             "length", "length 60s"
+            "fast-crash-detection", "fast-crash-detection on"
         ]
 
     let private exampleOf word = settings |> List.find (fun (name, _) -> name = word) |> snd
@@ -122,6 +123,12 @@ module ScenarioText =
     let private tryLength text =
         ValueText.tryDuration text
         |> Option.filter (fun length -> length > TimeSpan.Zero && length <= TimeSpan.FromDays 30.0)
+
+    let private trySwitch (text: string) : bool option =
+        match text with
+        | "on" -> Some true
+        | "off" -> Some false
+        | _ -> None
 
     let private beginning length (line: Line) =
         let fault () =
@@ -181,6 +188,7 @@ module ScenarioText =
         {
             Nodes = nodes
             Config = config
+            FastCrashDetection = tryOnly "fast-crash-detection" lines |> Option.exists (single trySwitch)
             Beginning = tryOnly "begin" lines |> Option.map (beginning length) |> Option.defaultValue Joining
             Quality = quality
             Actions = []
@@ -208,6 +216,10 @@ module ScenarioText =
         [
             $"nodes {scenario.Nodes}"
             $"config {ConfigText.print scenario.Nodes scenario.Config}"
+
+            if scenario.FastCrashDetection then
+                "fast-crash-detection on"
+
             $"begin {beginning}"
             $"network {QualityText.print scenario.Quality}"
             $"length {ValueText.duration scenario.Length}"

@@ -1,0 +1,138 @@
+/// Takes a step of the prober of `tla/membership/SwimCrash.tla` in the core, and says where the two differ (R14.12).
+[<RequireQualifiedAccess>]
+module Swim.Conformance.CrashReplay
+
+open System
+open System.Text.Json
+open Swim
+open Swim.Core
+
+/// The record `me` of the model.
+type Known =
+    {
+        Status: string
+        IsUnreachable: bool
+        HasLinkFault: bool
+        IsImpaired: bool
+        DownIsFinal: bool
+    }
+
+type Step =
+    {
+        /// For a failed probe, whether it has a Nack and whether it is stale. None for a closed port.
+        Failure: (bool * bool) option
+        Before: Known
+        After: Known
+        Line: string
+    }
+
+let table = "crash-transitions"
+
+let private known (json: JsonElement) : Known =
+    let flag (name: string) : bool = (Tables.get name json).GetBoolean()
+
+    {
+        Status = Tables.get "st" json |> Tables.text
+        IsUnreachable = flag "unreachable"
+        HasLinkFault = flag "linkFault"
+        IsImpaired = flag "impaired"
+        DownIsFinal = flag "final"
+    }
+
+let private parse (line: string) : Step =
+    use document = JsonDocument.Parse line
+    let json = document.RootElement
+
+    {
+        Failure =
+            match Tables.get "argument" json |> Tables.items with
+            | [ hasNack; isStale ] -> Some(hasNack.GetBoolean(), isStale.GetBoolean())
+            | _ -> None
+        Before = Tables.get "before" json |> known
+        After = Tables.get "after" json |> known
+        Line = line
+    }
+
+let read () : Step list = Tables.lines table |> List.map parse
+
+let private sizes =
+    { new ISizes<ModelId> with
+        member _.HeaderSize _ = 20
+        member _.MemberSize _ = 8
+    }
+
+let private at (address: int) : ModelId = { Address = address; Generation = 1 }
+let private target = at 1
+let private helper = at 2
+
+/// The target is at incarnation 1, so a stale probe is one of incarnation 0. The helper is the contact, beside which other Downs stay out of gossip.
+let private stateOf (rules: Rules<ModelId>) (step: Step) : State<ModelId> =
+    let record =
+        Abstraction.ofRecord 1 { Generation = 1; Incarnation = 1; Status = step.Before.Status }
+
+    let records = ArraySegment [| record; MemberRecord.alive helper 0us |]
+
+    let struct (joined, _) =
+        Protocol.step rules (State.create (at 0) 1UL) (ApplyMany(records, false))
+
+    let position = MemberTable.find rules.Identities target joined.Members
+    let row = joined.Members.Rows[position]
+
+    let marked =
+        if step.Before.IsUnreachable then
+            Row.withSuspicion (row.Suspicion.Unreachable()) row
+        else
+            row
+
+    let changed =
+        { marked with
+            Remarks = Remarks.Of(0uy, Convert.ToByte step.Before.HasLinkFault, false)
+        }
+
+    State(
+        joined,
+        Members = MemberTable.setRow (Owner()) position &changed joined.Members,
+        Health = { joined.Health with IsImpaired = step.Before.IsImpaired },
+        RollCall = RollCall.withContact helper joined.RollCall
+    )
+
+let private take (rules: Rules<ModelId>) (step: Step) : State<ModelId> =
+    let state = stateOf rules step
+
+    let event =
+        match step.Failure with
+        | None -> PortReportedClosed target
+        | Some(hasNack, isStale) ->
+            state.Probe <-
+                { state.Probe with
+                    Target = ValueSome(MemberRecord.alive target (if isStale then 0us else 1us))
+                    ReachedIndirect = true
+                    Helpers = [ helper ]
+                    Nacks = if hasNack then [ helper ] else []
+                }
+
+            TimerFired(ProbeRandomMember state.Token)
+
+    let struct (after, _) = Protocol.step rules state event
+    after
+
+/// The differences in words; none if the core does what the model does.
+let compare (step: Step) : string list =
+    let config = { SwimConfig.Lan() with DownIsFinal = step.Before.DownIsFinal }
+    let rules = Rules.create config (Abstraction.identities Set.empty) sizes
+    let after = take rules step
+    let row = after.Members.Rows[MemberTable.find rules.Identities target after.Members]
+    let status = (Abstraction.recordOf id (Row.record &row)).Status
+    let isUnreachable = not (isNull row.Suspicion) && row.Suspicion.IsUnreachable
+
+    let isSpread =
+        State.updatesBacklog after |> Seq.exists (fun struct (update, _) -> not update.IsActive)
+
+    [
+        if status <> step.After.Status then
+            $"the target is {status}, and in the model {step.After.Status}"
+        if isUnreachable <> step.After.IsUnreachable then
+            $"unreachable is {isUnreachable}, and in the model {step.After.IsUnreachable}"
+        if isSpread <> (step.After.Status = "down") then
+            $"whether a Down is disseminated is {isSpread}"
+    ]

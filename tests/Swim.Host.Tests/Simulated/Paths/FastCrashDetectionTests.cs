@@ -1,0 +1,191 @@
+namespace Swim.Host.Tests.Simulated;
+
+/// <summary>R14.12, R16.10: whole members with <see cref="SwimNodeOptions.FastCrashDetection"/>.</summary>
+public sealed class FastCrashDetectionTests : PathTest
+{
+    private const int ClosedPortEntry = 101;
+
+    // No suspicion is shorter, so a Down within this time has come from a closed port.
+    private const double ShortestSuspicion = 4;
+
+    private static readonly SwimNodeOptions Fast = Defaults with { FastCrashDetection = true };
+
+    private int EarlyDowns => Cluster.Machines.Sum(one => one.Logged(ClosedPortEntry));
+
+    [Theory]
+    [InlineData(5, 1, 2.4)]
+    [InlineData(5, 3, 5)]
+    [InlineData(3, 1, 2.4)]
+    public void R14_12_A_crash_is_known_without_the_wait_of_a_suspicion(int size, int crashed, double median)
+    {
+        var seconds = Enumerable.Range(1, 7).Select(SecondsUntilKnown).Order().ToList();
+
+        Assert.InRange(seconds[3], 0.9, median);
+
+        double SecondsUntilKnown(int randomSeed)
+        {
+            var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };
+            var all = cluster.Form(size, Fast);
+            cluster.Run(3 + cluster.Random.NextDouble());
+            Array.ForEach(all[^crashed..], one => one.Crash());
+            return cluster.Within(20, () => cluster.IsWhole);
+        }
+    }
+
+    [Fact]
+    public void R14_12_The_log_and_the_explanation_name_the_closed_port()
+    {
+        var all = Cluster.Form(5, Fast);
+        all[4].Crash();
+        Cluster.Within(ShortestSuspicion, () => Cluster.IsWhole);
+
+        var prober = all[..4].First(one => one.Logged(ClosedPortEntry) == 1);
+        var why = SwimExplanation.Of(all[4].EndPoint, prober.Parts.Diagnosis.Evidence.Read());
+        Assert.Equal(SwimCause.Crashed, why.Cause);
+        Assert.Contains("reported its port as closed", why.Summary, StringComparison.Ordinal);
+        Assert.Equal(
+            [EvidenceKind.OwnClosedPortReport, EvidenceKind.Expired],
+            why.Steps.TakeLast(2).Select(step => step.Kind)
+        );
+        Assert.All(all[..4], one => Assert.Equal(1, one.Logged(11)));
+    }
+
+    [Theory]
+    [InlineData("a sidecar accepts TCP")]
+    [InlineData("TCP is dropped")]
+    [InlineData("streams are off")]
+    [InlineData("it has just joined")]
+    public void R16_10_A_crash_is_known_early_if(string condition)
+    {
+        var options = Fast with { Streams = condition != "streams are off" };
+        var all = Cluster.Form(5, options, one => one.HasSidecar = condition == "a sidecar accepts TCP");
+        Cluster.Network.HasStreams = condition != "TCP is dropped";
+        Cluster.Run(10);
+        var victim = condition == "it has just joined" ? Cluster.Start(options, all[0]) : all[4];
+        Cluster.Within(1, () => all[0].Member.IsActive(victim.Identity));
+        victim.Crash();
+
+        Cluster.Within(7, () => EarlyDowns > 0);
+    }
+
+    [Theory]
+    [InlineData("the setting is off")]
+    [InlineData("the machine is lost")]
+    [InlineData("ICMP is dropped")]
+    [InlineData("no helper is left")]
+    public void R14_12_A_crash_takes_the_usual_time_if(string condition)
+    {
+        var all = Cluster.Form(
+            condition == "no helper is left" ? 2 : 5,
+            condition == "the setting is off" ? Defaults : Fast
+        );
+        all[^1].IsUnplugged = condition == "the machine is lost";
+        all[^1].Icmp.AreDropped = condition == "ICMP is dropped";
+        all[^1].Crash();
+
+        Assert.InRange(Cluster.Within(15, () => Cluster.IsWhole), ShortestSuspicion, 15);
+        Assert.Equal(0, EarlyDowns);
+    }
+
+    [Theory]
+    [InlineData(30)]
+    [InlineData(60)]
+    public void R14_12_Lost_packets_make_no_member_Down_early(int percent)
+    {
+        Cluster.Form(5, Fast);
+        Cluster.Degrade(percent);
+        Cluster.Run(120);
+
+        Assert.Equal(0, EarlyDowns);
+        Assert.Contains(Cluster.Machines, one => one.Process.Errands.OfType<CheckPortsClosed>().Any());
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(Rejected)]
+    [InlineData(Forwarded)]
+    public void R14_12_A_paused_member_is_not_Down_early_even_if_it_has_only_TCP(string how)
+    {
+        var all = Cluster.Form(5, Fast, one => BlockUdp(one, one.Number == 5 ? how : ""));
+
+        for (var pauses = 0; pauses < 5; pauses++)
+        {
+            all[4].Process.Pause(3.5);
+            Cluster.Run(15);
+        }
+
+        Assert.Equal(0, EarlyDowns);
+        Assert.Contains(all[0].Process.Events, one => one.Kind == SwimEventKind.MemberSuspected);
+    }
+
+    [Fact]
+    public void R16_10_A_paused_member_with_only_TCP_is_not_Down_early_for_one_that_has_never_heard_it()
+    {
+        var all = Cluster.Form(4, Defaults, one => one.ForwardsOnlyTcp = one.Number == 4);
+        all[3].Process.Pause(20);
+        var newcomer = Cluster.Start(Fast, all[0]);
+        Cluster.Within(10, () => newcomer.Member.Snapshot.IsUnreachable(all[3].Identity));
+        Cluster.Run(5);
+
+        Assert.Equal(0, EarlyDowns);
+    }
+
+    [Fact]
+    public void R14_12_A_member_behind_a_rejecting_firewall_blames_no_other_and_is_back_after_it()
+    {
+        var all = Cluster.Form(5, Fast);
+        Cluster.Run(10);
+        Cluster.CutOff(all[4], ScriptedFaults.Firewall);
+        Cluster.Within(ShortestSuspicion, () => EarlyDowns > 0);
+        (all[4].RejectsTcp, all[4].RejectsUdp) = (false, false);
+        Cluster.Within(3, () => Cluster.IsWhole);
+
+        Assert.Equal(0, all[4].Logged(ClosedPortEntry));
+        var prober = all.First(one => one.Logged(ClosedPortEntry) == 1);
+        var why = SwimExplanation.Of(all[4].EndPoint, prober.Parts.Diagnosis.Evidence.Read());
+        Assert.Contains("firewall that rejected", why.Summary, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_idle_member_sends_the_same_with_the_setting()
+    {
+        Assert.Equal(BytesSent(Defaults), BytesSent(Fast));
+
+        static long BytesSent(SwimNodeOptions options)
+        {
+            var cluster = new VirtualCluster();
+            var all = cluster.Form(5, options);
+            cluster.Run(60);
+            Assert.All(all, one => Assert.Empty(one.Process.Errands.OfType<CheckPortsClosed>()));
+            return all.Sum(one => one.Process.Transport.BytesSent);
+        }
+    }
+
+    [Fact]
+    public void The_setting_is_refused_where_it_could_have_no_effect()
+    {
+        var lan = SwimConfig.Lan();
+
+        Assert.All(
+            [
+                lan with
+                {
+                    DownIsFinal = true,
+                },
+                lan with
+                {
+                    MaxLocalHealth = 0,
+                },
+                lan with
+                {
+                    SuspicionConfirmations = 0,
+                },
+            ],
+            config =>
+                Assert.Throws<ArgumentException>(
+                    "FastCrashDetection",
+                    (Fast with { Config = config }).Validate
+                )
+        );
+    }
+}

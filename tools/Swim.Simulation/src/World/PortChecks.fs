@@ -1,0 +1,55 @@
+namespace Swim.Simulation
+
+open Swim
+open Swim.Core
+
+/// Does what a host with fast crash detection does (R14.12). After a failed probe it sends a datagram to the target's port, and tells the member
+/// if that machine answers that the port is closed. The network may lose both. Unlike Linux, a machine here answers every such datagram.
+[<Sealed>]
+type internal PortChecks<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
+    (scheme: IdentityScheme<'Id>, network: Network, timeline: Timeline<'Id>) =
+
+    /// The event belongs to the process that checks, and names the member whose port it checks.
+    let carry (kind: ScheduledEventKind) (node: Node<'Id>) (target: int) (fate: Fate) : unit =
+        if fate.Copies > 0 then
+            timeline.Schedule(
+                timeline.Now + fate.First,
+                { ScheduledEvent.create kind node.Number node.Life with Number = target }
+            )
+
+    let isStalled (node: Node<'Id>) : bool = timeline.Now < max node.PausedUntil node.FrozenUntil
+
+    let checkAfterFailure (node: Node<'Id>) (before: Probe<'Id>) (after: Probe<'Id>) : unit =
+        match before.Target with
+        | ValueSome target when
+            not (before.Answered || isStalled node)
+            && (after.Target.IsNone || after.Number <> before.Number)
+            ->
+            let other = scheme.NodeOf target.Identity
+            carry ScheduledEventKind.PortCheckArrival node other (network.Send(node.Number, other))
+        | _ -> ()
+
+    /// Watches the steps of a member for probes that fail.
+    member _.ObserverOf(node: Node<'Id>) : IStepObserver<'Id> =
+        { new IStepObserver<'Id> with
+            member _.Observe rules = rules
+            member _.Stepping() = ()
+            member _.Stepped(before, _, after, _) = checkAfterFailure node before.Probe after.Probe
+            member _.RolledBack() = ()
+            member _.ConfigChanged _ = ()
+        }
+
+    /// The datagram of a check has reached the machine of its target.
+    member _.Arrive(node: Node<'Id>, target: Node<'Id>) : unit =
+        if not (target.IsRunning || target.IsLost) then
+            carry
+                ScheduledEventKind.ClosedPortReport
+                node
+                target.Number
+                (network.Send(target.Number, node.Number))
+
+    /// The answer has come back.
+    member _.Report(node: Node<'Id>, target: int) : unit =
+        match MemberTable.tryFind node.Rules.Identities (scheme.Identity target 0) node.State.Members with
+        | ValueSome known when not (isStalled node) -> node.Handle(PortReportedClosed known.Identity)
+        | _ -> ()
