@@ -119,6 +119,10 @@ play_job_faults() {
     with_npm tla/check --traces "$traces" --engine "$engine"
 }
 
+stage_crashes() {
+    with_namespaces dotnet run --project tests/Swim.Scenarios --no-build -- crashes
+}
+
 stage_lock_faults() {
     with_namespaces dotnet run --project tests/Swim.Scenarios --no-build -- lock-faults
 }

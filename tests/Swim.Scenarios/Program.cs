@@ -1,3 +1,4 @@
+using Swim.Scenarios.Crashes;
 using Swim.Scenarios.JobFaults;
 using Swim.Scenarios.Kubernetes;
 using Swim.Scenarios.LockFaults;
@@ -10,6 +11,7 @@ const string Usage = """
     Tests Swim with real processes.
 
       platforms    takes three members through most features once, on any system
+      crashes      compares members with and without fast crash detection, as root on Linux
       job-faults   checks the leases of jobs under network faults, as root on Linux
       lock-faults  checks the recipe for a lock in PostgreSQL under faults, as root on Linux
       outages      measures what faults cost beside Redis, as root on Linux
@@ -22,6 +24,7 @@ try
         (args is [Sandbox.Command, .. var inner] ? inner : args) switch
         {
             ["platforms", .. var rest] => PlatformsCommand.RunAsync(rest),
+            ["crashes", .. var rest] => CrashesCommand.RunAsync(rest),
             ["job-faults", .. var rest] => JobFaultsCommand.RunAsync(rest),
             ["lock-faults", .. var rest] => LockFaultsCommand.RunAsync(rest),
             ["outages", .. var rest] => OutagesCommand.RunAsync(rest),
@@ -29,6 +32,7 @@ try
 
             // The scenarios start this program again for each of their processes.
             [PlatformMember.Command, .. var settings] => ServeAsync(PlatformMember.RunAsync(settings)),
+            [PlainMember.Command, .. var settings] => ServeAsync(PlainMember.RunAsync(settings)),
             [JobMember.Command, .. var settings] => ServeAsync(JobMember.RunAsync(settings)),
             [Application.Command, .. var settings] => ServeAsync(Application.RunAsync(settings)),
             [Proxy.Command] => ServeAsync(Proxy.RunAsync()),

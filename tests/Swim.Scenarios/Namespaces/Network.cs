@@ -53,6 +53,28 @@ internal sealed class Network(string name) : IDisposable
     /// <summary>Drops TCP, so that members see each other and cannot call each other.</summary>
     public Task DropTcpAsync() => ChangeRulesAsync(DropRule(All, All, "ip protocol tcp"));
 
+    /// <summary>Drops this share of all IP packets.</summary>
+    public Task LoseAsync(int percent) =>
+        ChangeRulesAsync(DropRule(All, All, $"ether type ip numgen random mod 100 < {percent}"));
+
+    /// <summary>Has two machines reject what they get from each other: TCP with a reset, and a datagram as if its port were closed.</summary>
+    public async Task RejectLinkAsync(int one, int other)
+    {
+        foreach (var (at, from) in new[] { (one, AddressOf(other)), (other, AddressOf(one)) })
+        {
+            string[] rules =
+            [
+                $"ip saddr {from} tcp flags & rst == 0 reject with tcp reset",
+                $"ip saddr {from} ip protocol udp reject",
+            ];
+            await FilterAsync(at, "filter", ["input"], rules);
+        }
+    }
+
+    /// <summary>Has a machine answer each datagram as if its port were closed, as one does that forwards only TCP.</summary>
+    public Task RejectUdpAsync(int machine) =>
+        FilterAsync(machine, "filter", ["input"], ["ip protocol udp reject"]);
+
     /// <summary>Drops the packets of single TCP connections in one direction, by their ports at the receiver.</summary>
     public Task DropToPortsAsync(int from, int to, IEnumerable<int> ports) =>
         ChangeRulesAsync(DropRule([from], [to], $"tcp dport {{ {string.Join(", ", ports)} }}"));
