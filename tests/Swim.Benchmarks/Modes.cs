@@ -111,7 +111,11 @@ internal sealed class Modes
             _options.Number("--nodes", 10, 1000) is { } size ? [size] : [300, 500],
             Systems(ClusterMode.AllSystems),
             _options.Number("--rounds", 1, 100) ?? 3,
-            TimeSpan.FromSeconds(_options.Number("--seconds", 1, SecondsOfDay) ?? ClusterMode.IdleSeconds)
+            _options.Flag("--ends")
+                ? null
+                : TimeSpan.FromSeconds(
+                    _options.Number("--seconds", 1, SecondsOfDay) ?? ClusterMode.IdleSeconds
+                )
         )
         {
             HasStreams = !_options.Flag(ClusterMode.NoStreams),
@@ -120,8 +124,11 @@ internal sealed class Modes
         };
         var isInside = _options.Flag(PrivateNetwork.Option);
         var isMember = _options.Flag(CommandLoop.Option);
+        var isFast = isMember && _options.Flag(ClusterMode.FastCrashDetection);
         _options.RefuseOthers();
-        return isMember ? Run(new FleetProgram(mode.HasStreams).Run) : mode.RunAsync(isInside, _isJson);
+        return isMember
+            ? Run(new FleetProgram(mode.HasStreams, isFast).Run)
+            : mode.RunAsync(isInside, _isJson);
     }
 
     private string[] Systems(string[] known) =>

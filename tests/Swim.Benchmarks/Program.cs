@@ -11,9 +11,10 @@ const string Usage = """
                                                       which take seconds each
     ownership [--json]                                who owns a key, at 10 to 1,000 members
     load [--members N] [--json]                       one member that is told of a million others
-    cluster [--nodes N] [--systems NAME,...] [--rounds N] [--seconds N] [--no-streams] [--small] [--json] [--plot FILE.svg]
+    cluster [--nodes N] [--systems NAME,...] [--rounds N] [--seconds N | --ends] [--no-streams] [--small] [--json] [--plot FILE.svg]
                                                       300 and 500 encrypted members with tags in one process, beside
-                                                      memberlist, in an hour; it needs Linux. They are idle for --seconds.
+                                                      memberlist, in two hours; it needs Linux. They are idle for --seconds.
+                                                      With --ends, they only start, crash and leave, in a minute a round.
                                                       With --small, Swim's runtime is told to keep little garbage
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]
                                                       processor time and memory of `swim agent` in a cluster; Linux only
@@ -25,7 +26,7 @@ const string Usage = """
     presence [--connections N] [--sockets N] [--json] who is online on three instances: memory, traffic, a rolling restart
                                                       and a kill; it counts all traffic on the loopback interface
     peers [--systems NAME,...] [--members N] [--loss PERCENT] [--json]
-                                                      membership beside memberlist, Serf, Akka.Cluster and Orleans, in eight
+                                                      membership beside memberlist, Serf, Akka.Cluster and Orleans, in twenty
                                                       minutes; it needs Linux, and names the packages that are missing
     footprint [--app DIR] [--json]                    threads, memory, idle processor time and first request of a web
                                                       application without Swim, with membership and with all features; DIR

@@ -3,9 +3,17 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swim.Peers;
 
-if (args is not [("swim" or "akka" or "orleans" or "empty") and var system, var portText, var seedText])
+if (
+    args
+    is not [
+        ("swim" or "swim-fast" or "akka" or "orleans" or "empty")
+        and var system,
+        var portText,
+        var seedText,
+    ]
+)
 {
-    Console.Error.WriteLine("usage: Swim.Peers swim|akka|orleans|empty PORT SEED_PORT");
+    Console.Error.WriteLine("usage: Swim.Peers swim|swim-fast|akka|orleans|empty PORT SEED_PORT");
     return 2;
 }
 
@@ -21,7 +29,7 @@ new Thread(ExitAtEndOfInput) { IsBackground = true }.Start();
 await (
     system switch
     {
-        "swim" => SwimMember.RunAsync(builder, port, seedPort, Print),
+        "swim" or "swim-fast" => SwimMember.RunAsync(builder, port, seedPort, system == "swim-fast", Print),
         "akka" => AkkaMember.RunAsync(builder, port, seedPort, Print),
         "orleans" => OrleansMember.RunAsync(builder, port, seedPort, Print),
         _ => builder.Build().RunAsync(),

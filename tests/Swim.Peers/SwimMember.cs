@@ -4,13 +4,14 @@ using Swim.Host;
 
 namespace Swim.Peers;
 
-/// <summary>A member of Swim with the default settings.</summary>
+/// <summary>A member of Swim with the default settings, or with fast crash detection.</summary>
 internal static class SwimMember
 {
     public static async Task RunAsync(
         HostApplicationBuilder builder,
         int port,
         int seedPort,
+        bool detectsCrashesFast,
         Action<int, int> print
     )
     {
@@ -18,6 +19,7 @@ internal static class SwimMember
         {
             options.Bind = $"127.0.0.1:{port}";
             options.Seeds.Add($"127.0.0.1:{seedPort}");
+            options.FastCrashDetection = detectsCrashesFast;
         });
         using var host = builder.Build();
         await host.StartAsync();

@@ -6,18 +6,25 @@ using Swim.TestKit;
 namespace Swim.Benchmarks.Cluster;
 
 /// <summary>One figure of the benchmark. Each value is the median of the rounds, or null if that system has not run or not finished the phase.</summary>
-internal sealed record FleetRow(int Members, string Figure, double? Swim, double? Memberlist);
+internal sealed record FleetRow(
+    int Members,
+    string Figure,
+    double? Swim,
+    double? SwimFast,
+    double? Memberlist
+);
 
 /// <summary>Hundreds of members in one process, set up as in production, beside memberlist.</summary>
-internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, TimeSpan IdleTime)
+internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, TimeSpan? IdleTime)
 {
     public const string Name = "cluster";
     public const string NoStreams = "--no-streams";
+    public const string FastCrashDetection = "--fast-crash-detection";
 
     /// <summary>Among 257 to 512 members, each member of memberlist exchanges its whole table once in this time. A shorter phase can miss that cost.</summary>
     public const int IdleSeconds = 150;
 
-    public static readonly string[] AllSystems = ["swim", "memberlist"];
+    public static readonly string[] AllSystems = ["swim", PeerSystem.SwimFast, "memberlist"];
 
     public bool HasStreams { get; init; }
 
@@ -73,7 +80,7 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
     private static string TextOf(FleetRow row) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{row.Members, 4} members  {row.Figure, -54} Swim {row.Swim, 10:#,0.##}   memberlist {row.Memberlist, 10:#,0.##}"
+            $"{row.Members, 4} members  {row.Figure, -54} Swim {row.Swim, 10:#,0.##}   with fast crash detection {row.SwimFast, 10:#,0.##}   memberlist {row.Memberlist, 10:#,0.##}"
         );
 
     /// <summary>A round without a figure counts as the worst.</summary>
@@ -95,7 +102,7 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
             foreach (var system in Systems)
             {
                 await Console.Error.WriteLineAsync($"round {round} of {Rounds}: {size} members of {system}");
-                await using var fleet = new Fleet(system == "swim" ? SwimCommand() : [GoProgram]);
+                await using var fleet = new Fleet(system == "memberlist" ? [GoProgram] : SwimCommand(system));
                 rounds[system].Add(await new FleetTrial(fleet, size, IdleTime).RunAsync());
             }
         }
@@ -110,16 +117,27 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
                     size,
                     figure,
                     MedianOf(rounds["swim"], figure),
+                    MedianOf(rounds[PeerSystem.SwimFast], figure),
                     MedianOf(rounds["memberlist"], figure)
                 )),
         ];
     }
 
-    private string[] SwimCommand()
+    private string[] SwimCommand(string system)
     {
         // Left alone, the runtime gives the first generation as much room as the processor has cache. The budget is a mebibyte, in hexadecimal.
         string[] settings = IsSmall ? ["DOTNET_GCGen0MaxBudget=100000", "DOTNET_TieredPGO=0"] : [];
         string[] options = HasStreams ? [] : [NoStreams];
-        return ["env", .. settings, .. ChildProcess.OwnCommand, Name, CommandLoop.Option, .. options];
+        string[] fast = system == PeerSystem.SwimFast ? [FastCrashDetection] : [];
+        return
+        [
+            "env",
+            .. settings,
+            .. ChildProcess.OwnCommand,
+            Name,
+            CommandLoop.Option,
+            .. options,
+            .. fast,
+        ];
     }
 }

@@ -6,7 +6,7 @@ using Swim.TestKit;
 namespace Swim.Benchmarks.Cluster;
 
 /// <summary>What a phase has cost each member. The bytes include the headers of IP, TCP and UDP.</summary>
-/// <param name="Seconds">The time from the phase's last action until all members agreed; null if they did not in two minutes.</param>
+/// <param name="Seconds">The time from the phase's last command until all members agreed; null if they did not in two minutes.</param>
 internal sealed record PhaseCost(double? Seconds, double BytesPerSecond, double MillisecondsPerSecond);
 
 /// <summary>Many members of one system in one child process, which is alone on the loopback interface.</summary>
@@ -22,6 +22,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
     private readonly ChildProcess _process = new(command, Limit, showsErrors: true);
     private readonly List<int> _ports = [];
     private int _started;
+    private long _commandedAt;
 
     public static long BytesSent =>
         NetworkInterface.GetAllNetworkInterfaces().Sum(one => one.GetIPStatistics().BytesSent);
@@ -34,16 +35,19 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
         return AskAsync("start", _ports[^1]);
     }
 
-    /// <summary>Ends the oldest member that is no seed.</summary>
+    /// <summary>Ends so many of the oldest members that are no seeds, with one command.</summary>
     /// <param name="verb"><c>leave</c> or <c>crash</c>.</param>
-    public Task EndOldestAsync(string verb) => AskAsync(verb, TakePort(Seeds));
+    /// <param name="count">How many members end.</param>
+    public Task EndOldestAsync(string verb, int count) =>
+        AskAsync(verb, [.. Enumerable.Range(0, count).Select(_ => TakePort(Seeds))]);
 
     public Task LeaveYoungestAsync() => AskAsync("leave", TakePort(_ports.Count - 1));
 
     /// <exception cref="BenchmarkException">The process has ended.</exception>
-    public async Task<long> AskAsync(string verb, int port = 0)
+    public async Task<long> AskAsync(string verb, params int[] ports)
     {
-        await _process.TypeAsync($"{verb} {port}");
+        _commandedAt = Stopwatch.GetTimestamp();
+        await _process.TypeAsync($"{verb} {string.Join(' ', ports)}");
         return long.TryParse(await _process.ReadLineAsync(), CultureInfo.InvariantCulture, out var answer)
             ? answer
             : throw new BenchmarkException($"The members have ended at the command {verb}.");
@@ -56,6 +60,9 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
         var bytes = BytesSent;
         var processor = Read(process => process.TotalProcessorTime);
         await act();
+
+        // Members agree while the process still carries out a command, so the time counts from before its answer.
+        var since = _commandedAt;
         var waiting = Stopwatch.StartNew();
 
         while (await AskAsync(question) > 0 && waiting.Elapsed < Limit)
@@ -65,7 +72,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
 
         var memberSeconds = whole.Elapsed.TotalSeconds * _ports.Count;
         return new(
-            waiting.Elapsed < Limit ? waiting.Elapsed.TotalSeconds : null,
+            waiting.Elapsed < Limit ? Stopwatch.GetElapsedTime(since).TotalSeconds : null,
             (BytesSent - bytes) / memberSeconds,
             (Read(process => process.TotalProcessorTime) - processor).TotalMilliseconds / memberSeconds
         );

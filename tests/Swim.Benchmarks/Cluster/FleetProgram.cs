@@ -7,7 +7,7 @@ using Swim.TestKit;
 namespace Swim.Benchmarks.Cluster;
 
 /// <summary>Runs Swim's members for a <see cref="Fleet"/>. <c>tests/Swim.Peers/fleet/main.go</c> answers the same commands with memberlist.</summary>
-internal sealed class FleetProgram(bool hasStreams)
+internal sealed class FleetProgram(bool hasStreams, bool detectsCrashesFast)
 {
     private readonly SwimKey _key = SwimKey.Create();
     private readonly Dictionary<int, SwimNode> _running = [];
@@ -15,12 +15,15 @@ internal sealed class FleetProgram(bool hasStreams)
     private SwimNode? _tagged;
     private int _falseDowns;
 
-    /// <summary>Answers each line of its input, which has a verb and a port, with a number.</summary>
+    /// <summary>Answers each line of its input with a number. A line has a verb, and the ports of the members that it is for.</summary>
     public void Run()
     {
-        while (Console.ReadLine()?.Split(' ') is [var verb, var port])
+        while (
+            Console.ReadLine()?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var verb, .. var words]
+        )
         {
-            Console.WriteLine(CarryOut(verb, int.Parse(port, CultureInfo.InvariantCulture)));
+            var ports = Array.ConvertAll(words, word => int.Parse(word, CultureInfo.InvariantCulture));
+            Console.WriteLine(CarryOut(verb, ports));
         }
     }
 
@@ -43,21 +46,21 @@ internal sealed class FleetProgram(bool hasStreams)
         await node.DisposeAsync();
     }
 
-    private long CarryOut(string verb, int port)
+    private long CarryOut(string verb, int[] ports)
     {
         switch (verb)
         {
             case "start":
-                Start(port);
+                Start(ports[0]);
                 return 0;
             case "leave":
-                _ = LeaveAsync(Take(port));
+                Array.ForEach(Array.ConvertAll(ports, Take), node => _ = LeaveAsync(node));
                 return 0;
             case "crash":
-                Take(port).DisposeAsync().AsTask().Wait();
+                Task.WaitAll(Array.ConvertAll(ports, port => Take(port).DisposeAsync().AsTask()));
                 return 0;
             case "tag":
-                _tagged = _running[port];
+                _tagged = _running[ports[0]];
                 _ = _tagged.UpdateTagsAsync(TagsOf("2"));
                 return 0;
             case "incomplete":
@@ -92,6 +95,7 @@ internal sealed class FleetProgram(bool hasStreams)
                 Tags = TagsOf("1"),
                 Keys = [_key],
                 Streams = hasStreams,
+                FastCrashDetection = detectsCrashesFast,
                 LeaveOnDispose = false,
             }
         );

@@ -3,7 +3,10 @@ using System.Diagnostics;
 namespace Swim.Benchmarks.Cluster;
 
 /// <summary>One run of a fleet through the phases of an ordinary day.</summary>
-internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
+/// <param name="fleet">The members.</param>
+/// <param name="size">How many of them run.</param>
+/// <param name="idleTime">How long they are idle; null if only the crash and the scale-in follow their start.</param>
+internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan? idleTime)
 {
     private const int Replacements = 60;
     private const int Visitors = 60;
@@ -33,22 +36,16 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
         }
 
         await SettleAsync();
-        await Task.WhenAll(IdleAsync(), Task.Delay(RestTime));
-        Note(
-            "live heap for each known member, bytes",
-            (await fleet.AskAsync("heap") - bare) / (size * (size - 1.0))
-        );
-        var tag = await fleet.MeasureAsync(
-            () => fleet.AskAsync("tag", Fleet.FirstPort + (size / 2)),
-            "untagged"
-        );
-        Note("a changed tag: all know, s", tag.Seconds);
-        await VisitAsync();
-        await DeployAsync();
-        var crash = await fleet.MeasureAsync(() => EndAtOnceAsync("crash", Math.Max(1, size / 100)));
+
+        if (idleTime is { } time)
+        {
+            await PassDayAsync(time, bare);
+        }
+
+        var crash = await fleet.MeasureAsync(() => fleet.EndOldestAsync("crash", Math.Max(1, size / 100)));
         Note("one in a hundred crash: all know, s", crash.Seconds);
         await SettleAsync();
-        var shrink = await fleet.MeasureAsync(() => EndAtOnceAsync("leave", size / 2));
+        var shrink = await fleet.MeasureAsync(() => fleet.EndOldestAsync("leave", size / 2));
         Note("half leave at once: all know, s", shrink.Seconds);
         Note("false Downs at the seeds", await fleet.AskAsync("downs"));
         return _figures;
@@ -80,9 +77,25 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
         return join.Seconds is not null;
     }
 
-    private async Task IdleAsync()
+    private async Task PassDayAsync(TimeSpan idle, long bareHeap)
     {
-        var idle = await fleet.MeasureAsync(() => Task.Delay(idleTime));
+        await Task.WhenAll(IdleAsync(idle), Task.Delay(RestTime));
+        Note(
+            "live heap for each known member, bytes",
+            (await fleet.AskAsync("heap") - bareHeap) / (size * (size - 1.0))
+        );
+        var tag = await fleet.MeasureAsync(
+            () => fleet.AskAsync("tag", Fleet.FirstPort + (size / 2)),
+            "untagged"
+        );
+        Note("a changed tag: all know, s", tag.Seconds);
+        await VisitAsync();
+        await DeployAsync();
+    }
+
+    private async Task IdleAsync(TimeSpan time)
+    {
+        var idle = await fleet.MeasureAsync(() => Task.Delay(time));
         Note("idle: bytes a second", idle.BytesPerSecond);
         Note("idle: processor, ms a second", idle.MillisecondsPerSecond);
         Note("idle: resident KB", fleet.ResidentBytes / 1e3 / size);
@@ -113,16 +126,8 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
 
         async Task ReplaceAsync()
         {
-            await fleet.EndOldestAsync("leave");
+            await fleet.EndOldestAsync("leave", 1);
             await fleet.StartAsync();
-        }
-    }
-
-    private async Task EndAtOnceAsync(string verb, int count)
-    {
-        for (var ended = 0; ended < count; ended++)
-        {
-            await fleet.EndOldestAsync(verb);
         }
     }
 

@@ -8,13 +8,14 @@ namespace Swim.Benchmarks.Peers;
 /// <param name="redisPort">The port of Redis, for a system that uses it.</param>
 internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : ProcessCluster<PeerProcess>
 {
-    private const int Rounds = 3;
+    private const int Rounds = 5;
 
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LossTime = TimeSpan.FromSeconds(60);
 
     private readonly List<double> _doubted = [];
     private readonly List<double> _removed = [];
+    private readonly List<double> _mostRemoved = [];
     private readonly List<double> _joined = [];
     private IdleUsage[] _usages = [];
     private double _bytesPerSecond;
@@ -34,6 +35,7 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
             joinedAfterSeconds = _joined,
             doubtedAfterSeconds = system.ReportsDoubts ? _doubted : [],
             removedAfterSeconds = _removed,
+            mostRemovedAfterSeconds = _mostRemoved,
         };
 
     /// <summary>Each process gets a new port, so a replacement is a new member in every system.</summary>
@@ -81,6 +83,26 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
             clock.Restart();
             StartMember(last);
             _joined.Add(await SecondsUntilAllAsync(member => member.Trusted == last + 1, clock));
+            await Task.Delay(CalmTime);
+        }
+    }
+
+    /// <summary>Kills three fifths of the members at once and starts others, several times.</summary>
+    public async Task MeasureMassCrashesAsync()
+    {
+        var size = Members.Count;
+        var survivors = size - (size * 3 / 5);
+
+        for (var round = 0; round < Rounds && system.OutlivesMajority; round++)
+        {
+            var places = Places.Keys.Order().Skip(survivors).ToList();
+            var clock = Stopwatch.StartNew();
+            await Task.WhenAll(places.Select(place => this[place].KillAsync(withChildren: false)));
+            places.ForEach(place => Remove(place));
+            _mostRemoved.Add(await SecondsUntilAllAsync(member => member.Listed == survivors, clock));
+
+            places.ForEach(place => StartMember(place));
+            await SecondsUntilAllAsync(member => member.Trusted == size, Stopwatch.StartNew());
             await Task.Delay(CalmTime);
         }
     }

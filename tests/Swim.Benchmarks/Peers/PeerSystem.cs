@@ -11,6 +11,9 @@ internal sealed record PeerSystem(string Name, int FirstPort)
 
     public const string Project = "tests/Swim.Peers";
 
+    /// <summary>The name of Swim with <c>FastCrashDetection</c>.</summary>
+    public const string SwimFast = "swim-fast";
+
     /// <summary>A host of .NET without a member, which shows how much of the memory is the runtime's.</summary>
     public static readonly PeerSystem EmptyHost = new("empty", 10_000);
 
@@ -18,6 +21,7 @@ internal sealed record PeerSystem(string Name, int FirstPort)
     public static readonly PeerSystem[] All =
     [
         new("swim", 11_000),
+        new(SwimFast, 16_000),
         new("memberlist", 12_000),
         new("serf", 13_000),
         new("akka", 14_000),
@@ -29,7 +33,10 @@ internal sealed record PeerSystem(string Name, int FirstPort)
     public static string GoProgram => Path.Combine(Path.GetDirectoryName(DotnetProgram)!, "memberlist");
 
     /// <summary>Whether a program learns of a member that is doubted and not removed yet.</summary>
-    public bool ReportsDoubts => Name is "swim" or "akka";
+    public bool ReportsDoubts => Name is "swim" or SwimFast or "akka";
+
+    /// <summary>Whether a minority continues when most members crash. Akka.Cluster shuts it down.</summary>
+    public bool OutlivesMajority => Name != "akka";
 
     public bool UsesRedis => Name == "orleans";
 

@@ -74,6 +74,11 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
                 "killing and replacing members",
                 cluster => cluster.MeasureChangesAsync()
             );
+            await TakeTurnsAsync(
+                clusters,
+                "killing most members",
+                cluster => cluster.MeasureMassCrashesAsync()
+            );
             await Console.Error.WriteLineAsync($"dropping {lossPercent}% of all packets");
             await Task.WhenAll(clusters.Select(cluster => cluster.MeasureLossAsync(lossPercent)));
             Array.ForEach([empty, .. clusters], cluster => report.Add(cluster.Row));

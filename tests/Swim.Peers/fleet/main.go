@@ -1,13 +1,17 @@
 // Many members of HashiCorp's memberlist in one process, for the benchmark cluster. They have the settings for a LAN,
-// a key, and tags as their metadata. Each line of the input has a verb and a port, and is answered with a number.
+// a key, and tags as their metadata. Each line of the input has a verb and any ports, and is answered with a number.
 package main
 
 import (
+	"bufio"
 	"crypto/rand"
 	"fmt"
 	"io"
 	"log"
+	"os"
 	"runtime"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -135,17 +139,21 @@ func liveHeap() int64 {
 	return int64(statistics.HeapAlloc)
 }
 
-func (f *fleet) carryOut(verb string, port int) int64 {
+func (f *fleet) carryOut(verb string, ports []int) int64 {
 	switch verb {
 	case "start":
-		f.start(port)
+		f.start(ports[0])
 	case "leave":
-		go leave(f.take(port))
+		for _, port := range ports {
+			go leave(f.take(port))
+		}
 	case "crash":
-		f.take(port).Shutdown()
+		for _, port := range ports {
+			f.take(port).Shutdown()
+		}
 	case "tag":
-		f.running[port].setVersion(2)
-		go f.running[port].list.UpdateNode(time.Minute)
+		f.running[ports[0]].setVersion(2)
+		go f.running[ports[0]].list.UpdateNode(time.Minute)
 	case "incomplete":
 		return f.count(func(m *member) bool { return m.listed.Load() != int64(len(f.running)) })
 	case "untagged":
@@ -164,13 +172,18 @@ func (f *fleet) carryOut(verb string, port int) int64 {
 func main() {
 	f := &fleet{key: randomBytes(32), running: map[int]*member{}}
 
-	for {
-		var verb string
-		var port int
-		if _, err := fmt.Scanln(&verb, &port); err != nil {
-			return
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		words := strings.Fields(lines.Text())
+		var ports []int
+		for _, word := range words[1:] {
+			port, err := strconv.Atoi(word)
+			if err != nil {
+				log.Fatal(err)
+			}
+
+			ports = append(ports, port)
 		}
 
-		fmt.Println(f.carryOut(verb, port))
+		fmt.Println(f.carryOut(words[0], ports))
 	}
 }
