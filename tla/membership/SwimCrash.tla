@@ -35,6 +35,7 @@ Faults == {
     "pause",           \* the target pauses
     "link",            \* the link rejects all packets, and the target pauses once that is known
     "only TCP",        \* the target's UDP port always looks closed, and the target pauses
+    "known flows",     \* a firewall passes the probes and rejects the check, and the target pauses
     "own firewall",    \* a firewall around the prober comes and goes
     "late",            \* the same, after the target has paused and has refuted
     "their firewall"   \* a firewall around the target comes and goes, which no member can tell from a crash
@@ -75,13 +76,13 @@ PortClosed(known) == IF Counts(known) THEN [known EXCEPT !.st = "down", !.unreac
 (* The world *)
 
 DatagramsPass == ~firewall /\ fault \notin {"link", "only TCP"}
-PortLooksClosed == target = "crashed" \/ ~DatagramsPass
+PortLooksClosed == target = "crashed" \/ ~DatagramsPass \/ fault = "known flows"
 StreamIsRefused == target = "crashed" \/ firewall \/ fault = "link"
 HelperIsReached == ~(firewall /\ fault # "their firewall")
 HelperReachesTarget == target = "running" /\ ~(firewall /\ fault = "their firewall")
 
 MayPause ==
-    \/ fault \in {"pause", "only TCP"}
+    \/ fault \in {"pause", "only TCP", "known flows"}
     \/ fault = "link" /\ hasAnswered
     \/ fault = "late" /\ probes = 0
 
@@ -121,7 +122,7 @@ Conclude ==
     /\ UNCHANGED <<world, probes, outlived>>
 
 (* R16.10: what the host demands before it reports.  PortChecks.CheckCrashed *)
-CheckCrashed == PortLooksClosed /\ (On("stream") => hasAnswered \/ StreamIsRefused)
+CheckCrashed == PortLooksClosed /\ (On("stream") => StreamIsRefused)
 
 Report ==
     /\ me.st # "down" /\ CheckCrashed

@@ -57,8 +57,9 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     }
 
     /// <summary>
-    /// Checks the port of a member whose probe has failed, and calls back only if no process runs there. The port of a member that has only TCP
-    /// always looks closed. So unless that member has answered our datagrams before, its machine must also refuse the probe's stream (R16.5).
+    /// Checks the port of a member whose probe has failed, and calls back only if no process runs there. The port of a paused member looks closed too
+    /// if it has only TCP, or if a firewall passes only the datagrams of known flows. So where streams pass, its machine must also have refused the
+    /// probe's stream (R16.5), which a machine accepts for a paused process.
     /// </summary>
     public void CheckCrashed(NodeIdentity other, long probedAt, Action crashed)
     {
@@ -69,19 +70,14 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
         void Judge(PortVerdict verdict)
         {
-            if (verdict != PortVerdict.Closed)
-            {
-                return;
-            }
-
-            var takesDatagrams =
-                member.Snapshot.HasAnswered(other) && table.Find(other) is not { Detours: > 0 };
-
-            if (takesDatagrams || !member.CanDoWithoutDatagrams)
+            if (
+                verdict == PortVerdict.Closed
+                && (!member.CanDoWithoutDatagrams || member.Metadata.LacksStreams)
+            )
             {
                 crashed();
             }
-            else
+            else if (verdict == PortVerdict.Closed)
             {
                 var until = member.Clock.After(RefusalTimeout);
                 Await(new ClosedPort(table.FindOrAdd(other), probedAt, until, NeedsRefusal: true, crashed));

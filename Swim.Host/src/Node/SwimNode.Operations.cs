@@ -137,6 +137,14 @@ public sealed partial class SwimNode
             );
         }
 
+        if (Member.Options.FastCrashDetection && !SwimNodeOptions.AllowsFastCrashDetection(config))
+        {
+            throw new ArgumentException(
+                "MaxLocalHealth and SuspicionConfirmations must stay above 0, and DownIsFinal off, because the node has FastCrashDetection.",
+                nameof(config)
+            );
+        }
+
         if (
             Member.Options.Signing != SwimSigning.None
             && config.MaxPacketSize < SwimNodeOptions.MinSignedPacket

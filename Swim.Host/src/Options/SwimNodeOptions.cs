@@ -216,9 +216,9 @@ public sealed partial record SwimNodeOptions
 
     /// <summary>
     /// Whether a member that has stopped answering is declared Down at once if its machine reports its port as closed.
-    /// Among three or more members, a crashed process is then known in about two seconds. The default is false.
+    /// Among three or more members, a crashed process is then known in about two probe periods. The default is false.
     /// </summary>
-    /// <remarks>A firewall that rejects all packets of a running member makes that member Down too, until it can refute.</remarks>
+    /// <remarks>A firewall that rejects the packets for a running member can make that member Down too, until it refutes.</remarks>
     public bool FastCrashDetection { get; init; }
 
     /// <summary>

@@ -324,7 +324,7 @@ internal static partial class Log
     [LoggerMessage(
         101,
         LogLevel.Information,
-        "{Identity} does not answer, and its machine reports its port as closed, so its process has ended"
+        "{Identity} does not answer, and its machine reports its port as closed, so most likely its process has ended"
     )]
     public static partial void PortClosed(ILogger logger, NodeIdentity identity);
 

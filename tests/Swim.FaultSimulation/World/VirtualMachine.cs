@@ -55,6 +55,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>Whether a firewall answers each datagram from and to this machine as if the port were closed.</summary>
     public bool RejectsUdp { get; set; }
 
+    /// <summary>Whether its firewall passes the datagrams of members, and rejects the check of its port, which comes from another socket.</summary>
+    public bool RejectsNewFlows { get; set; }
+
     /// <summary>Whether that firewall is on the machine itself, so that its own datagrams fail at once.</summary>
     public bool HasOwnFirewall { get; set; }
 

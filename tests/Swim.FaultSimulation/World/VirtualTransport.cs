@@ -122,7 +122,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     /// <summary>The empty datagram of a check has arrived at a machine.</summary>
     private void Answer(PortCheck check, IPEndPoint port, VirtualMachine other)
     {
-        if (RejectsUdp(other) || ReportsClosedPort(other))
+        if (RejectsUdp(other) || other.RejectsNewFlows || ReportsClosedPort(other))
         {
             Carry(other, Machine, Closed);
         }

@@ -32,7 +32,8 @@ internal static class CrashesCommand
             "rejecting link",
             one => Lasting(one.Network.RejectLinkAsync(0, Last), TimeSpan.FromSeconds(15))
         ),
-        Harmless("only TCP, pauses", PauseWithoutUdpAsync),
+        Harmless("only TCP, pauses", one => PauseAfterAsync(one, one.Network.RejectUdpAsync(Last))),
+        Harmless("rejected checks, pauses", one => PauseAfterAsync(one, one.Network.RejectChecksAsync(Last))),
         .. Enumerable.Repeat(new Trial("rejected for 3 s", ClosedPort: null, RejectAllAsync), 3),
         Harmless("30% loss", one => Lasting(one.Network.LoseAsync(30), LossTime)),
         Harmless("60% loss", one => Lasting(one.Network.LoseAsync(60), LossTime)),
@@ -115,9 +116,9 @@ internal static class CrashesCommand
         return await cluster.KillAsync(1);
     }
 
-    private static async Task PauseWithoutUdpAsync(CrashCluster cluster)
+    private static async Task PauseAfterAsync(CrashCluster cluster, Task fault)
     {
-        await Lasting(cluster.Network.RejectUdpAsync(Last), TimeSpan.FromSeconds(12));
+        await Lasting(fault, TimeSpan.FromSeconds(12));
         await cluster.PauseAsync();
     }
 

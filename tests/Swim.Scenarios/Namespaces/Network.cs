@@ -75,6 +75,10 @@ internal sealed class Network(string name) : IDisposable
     public Task RejectUdpAsync(int machine) =>
         FilterAsync(machine, "filter", ["input"], ["ip protocol udp reject"]);
 
+    /// <summary>Has a machine reject each datagram that does not come from a member's port, such as the check of its own port.</summary>
+    public Task RejectChecksAsync(int machine) =>
+        FilterAsync(machine, "filter", ["input"], ["udp sport != 7946 reject"]);
+
     /// <summary>Drops the packets of single TCP connections in one direction, by their ports at the receiver.</summary>
     public Task DropToPortsAsync(int from, int to, IEnumerable<int> ports) =>
         ChangeRulesAsync(DropRule([from], [to], $"tcp dport {{ {string.Join(", ", ports)} }}"));

@@ -40,7 +40,7 @@ internal sealed record Trouble(SwimCause Cause, string Text)
             { IsBackAsAnother: true } => Restarted(incident),
             { HadClosedPort: true, IsBack: true } => new(
                 SwimCause.Partition,
-                $"{member} was declared down because its port was reported as closed, but the same process answered again. Look for a firewall that rejected its packets at {Time(incident.Began)}, and let it drop packets instead, or turn FastCrashDetection off."
+                $"{member} was declared down because its port was reported as closed, but the same process answered again. Look for a firewall that rejected its packets at {Time(incident.Around.Last(incident.IsClosedPort).Time)}, and let it drop packets instead, or turn FastCrashDetection off."
             ),
             { IsOutOfReach: true } => WrongAddress(
                 $"{member} can send packets, but no member ever reached it at that address"
@@ -154,7 +154,7 @@ internal sealed record Trouble(SwimCause Cause, string Text)
         var text = incident switch
         {
             { HadClosedPort: true } =>
-                $"{member} crashed: it stopped answering at {began}, and its machine reported its port as closed, so the machine is up and the process has exited. Check its last log entries.{together}",
+                $"{member} crashed: it stopped answering at {began}, and its machine reported its port as closed, so most likely the machine is up and the process has exited. Check its last log entries.{together}",
             { IsRefusing: true } =>
                 $"{member} crashed: it stopped answering at {began}, and its machine refused a connection, so most likely the machine is up and the process has exited. Check its last log entries.{together}",
             _ =>

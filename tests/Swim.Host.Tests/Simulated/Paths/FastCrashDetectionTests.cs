@@ -51,15 +51,14 @@ public sealed class FastCrashDetectionTests : PathTest
     }
 
     [Theory]
-    [InlineData("a sidecar accepts TCP")]
     [InlineData("TCP is dropped")]
     [InlineData("streams are off")]
     [InlineData("it has just joined")]
     public void R16_10_A_crash_is_known_early_if(string condition)
     {
         var options = Fast with { Streams = condition != "streams are off" };
-        var all = Cluster.Form(5, options, one => one.HasSidecar = condition == "a sidecar accepts TCP");
         Cluster.Network.HasStreams = condition != "TCP is dropped";
+        var all = Cluster.Form(5, options);
         Cluster.Run(10);
         var victim = condition == "it has just joined" ? Cluster.Start(options, all[0]) : all[4];
         Cluster.Within(1, () => all[0].Member.IsActive(victim.Identity));
@@ -125,6 +124,18 @@ public sealed class FastCrashDetectionTests : PathTest
         all[3].Process.Pause(20);
         var newcomer = Cluster.Start(Fast, all[0]);
         Cluster.Within(10, () => newcomer.Member.Snapshot.IsUnreachable(all[3].Identity));
+        Cluster.Run(5);
+
+        Assert.Equal(0, EarlyDowns);
+    }
+
+    [Fact]
+    public void R16_10_A_paused_member_is_not_Down_early_if_a_firewall_rejects_only_the_check()
+    {
+        var all = Cluster.Form(5, Fast, one => one.RejectsNewFlows = true);
+        Cluster.Run(10);
+        all[4].Process.Pause(20);
+        Cluster.Within(10, () => all[0].Member.Snapshot.IsUnreachable(all[4].Identity));
         Cluster.Run(5);
 
         Assert.Equal(0, EarlyDowns);

@@ -83,7 +83,7 @@ type AgentArgument =
                 + "if not given"
             | FastCrashDetection ->
                 "declare a member that does not answer down at once if its machine reports its port as closed, which "
-                + "takes about two seconds after a crash"
+                + "takes about two probe periods after a crash"
             | Nodes _ ->
                 "the expected number of members, from 1 to 1000000, for foca-lan and foca-wan; 16 if not given"
             | Stats _ -> "print the statistics at this interval, from 1 to 86400 seconds; never if not given"

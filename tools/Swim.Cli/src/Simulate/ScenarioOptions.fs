@@ -164,6 +164,12 @@ module ScenarioOptions =
                     $"{path} cannot be read ({error.Message.TrimEnd '.'}); write one that starts from the output of swim simulate --print"
 
         match ScenarioText.read text with
+        | Ok scenario when
+            scenario.FastCrashDetection
+            && not (Swim.Host.SwimNodeOptions.AllowsFastCrashDetection scenario.Config)
+            ->
+            Fail.usage
+                $"{path}: fast-crash-detection has no effect with that config; type config lan, or leave it out"
         | Ok scenario -> scenario
         | Error fault -> Fail.usage $"{path}, {fault}"
 
