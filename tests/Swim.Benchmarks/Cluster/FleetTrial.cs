@@ -47,6 +47,7 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan? idleTime)
         await SettleAsync();
         var shrink = await fleet.MeasureAsync(() => fleet.EndOldestAsync("leave", size / 2));
         Note("half leave at once: all know, s", shrink.Seconds);
+        Note("half leave at once: processor, ms a second", shrink.MillisecondsPerSecond);
         Note("false Downs at the seeds", await fleet.AskAsync("downs"));
         return _figures;
     }
