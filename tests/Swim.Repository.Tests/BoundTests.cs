@@ -55,7 +55,6 @@ public sealed class BoundTests
         "RecentResult.cs: work()",
         "ServedPage.cs: Task.WhenAll(others.Take(MaxAsked).Select(TryAskAsync))",
         "ServiceDirectory.cs: lateMembers",
-        "SwimTestCluster.cs: Task.WhenAll(joins)",
         "RecentWrites.cs: previous",
         "RecentWrites.cs: send()",
         "SecondLevel.cs: reading",

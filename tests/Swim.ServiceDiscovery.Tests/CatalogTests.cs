@@ -15,6 +15,23 @@ public sealed class TestingPageTests
             RepositoryFiles.Read("tests", "Swim.ServiceDiscovery.Tests", "CatalogTests.cs")
         );
     }
+
+    [Fact]
+    public async Task The_host_of_a_factory_can_crash_and_is_then_disposed_as_usual()
+    {
+        var cluster = new SwimTestCluster();
+        await using var first = new Catalog(cluster);
+        await using var second = new Catalog(cluster);
+        var survivor = first.Services.GetRequiredService<ISwimCluster>();
+        var crashed = second.Services.GetRequiredService<ISwimCluster>().Identity;
+        await cluster.WaitUntilFormedAsync(Deadline.Token);
+
+        await cluster.CrashAsync(second.Services, Deadline.Token);
+        await second.DisposeAsync();
+
+        Assert.True(survivor.Snapshot.TryGetMember(crashed, out var record));
+        Assert.False(record.HasLeft);
+    }
 }
 
 public sealed class Catalog(SwimTestCluster? cluster = null) : WebApplicationFactory<Program>

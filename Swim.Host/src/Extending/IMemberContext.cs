@@ -43,6 +43,9 @@ internal interface IMemberContext
     /// <summary>Whether this is a test host, which must use no file of production.</summary>
     bool IsTestHost { get; }
 
+    /// <summary>Null unless this is a test host.</summary>
+    ITestHost? TestHost { get; }
+
     /// <summary>When the last probe began that another member has answered; null if none of the recent ones was.</summary>
     DateTimeOffset? LastAnsweredProbe { get; }
 

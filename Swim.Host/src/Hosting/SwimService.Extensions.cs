@@ -23,7 +23,7 @@ internal sealed partial class SwimService
             services.GetService<IMeterFactory>(),
             name.Length == 0 ? null : name,
             MemberLogs.LoggerOf(services),
-            new ThreadScheduler()
+            new ThreadScheduler(Isolation?.Cluster.Time?.Pending)
         )
         {
             IsDevelopment =
@@ -34,7 +34,7 @@ internal sealed partial class SwimService
         {
             return _context ??= new MemberContext(setup, HostStart)
             {
-                IsTestHost = Isolation is not null,
+                TestHost = Isolation?.MemberOf(name, CrashAsync),
                 TagEditing = editor => EditTagsAsync(editor, CancellationToken.None),
             };
         }

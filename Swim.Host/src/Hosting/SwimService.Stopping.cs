@@ -27,6 +27,18 @@ internal sealed partial class SwimService : IStoppingHost
         }
     }
 
+    /// <summary>Ends the member of a test host without any farewell. The host's later stop then finds nothing to do.</summary>
+    private async Task CrashAsync(CancellationToken cancellationToken)
+    {
+        if (Running is { } node)
+        {
+            Running = null;
+            node.TestControls!.ClosePorts();
+            await node.Stop.CrashAsync(cancellationToken).ConfigureAwait(false);
+            await EndHandlersAsync().ConfigureAwait(false);
+        }
+    }
+
     public async Task WithdrawAsync()
     {
         await Task.WhenAll(_databases.Select(one => one.DisposeAsync().AsTask())).ConfigureAwait(false);

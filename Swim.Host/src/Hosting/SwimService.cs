@@ -166,7 +166,8 @@ internal sealed partial class SwimService(
                 : null;
             SubscribeHandlers();
             var prepared = Prepare(options, editor, doubts);
-            Running = Isolation?.Cluster.Start(name, prepared, starter) ?? StartNode(prepared, starter);
+            Running =
+                (Context.TestHost as TestMember)?.Start(prepared, starter) ?? StartNode(prepared, starter);
 
             foreach (var database in prepared.SeedProviders.OfType<DatabaseSeedProvider>())
             {

@@ -30,6 +30,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
     private OwnFacts? _told;
     private int _waitingSegments;
     private MemberOffer? _undeclared;
+    private volatile MemberOffer? _published;
     private volatile SwimSnapshot<NodeIdentity>? _snapshotAtJoin;
 
     /// <summary>
@@ -87,6 +88,10 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
         DueAt = 0;
     }
 
+    /// <summary>Whether this is the offer that was published last, or no offer is ever published. Any thread may call it.</summary>
+    public bool HasPublished(MemberOffer? offer) =>
+        ReferenceEquals(offer, _published) || !member.Options.Streams;
+
     public override void Tick()
     {
         if (_undeclared is not { } offer || member.IsDefunct || !member.Options.Streams)
@@ -95,7 +100,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
         }
 
         member.Metadata.SetOffer(member.Options.StrictGuarantees ? offer.AsStrict() : offer);
-        _undeclared = null;
+        (_undeclared, _published) = (null, offer);
     }
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)

@@ -80,7 +80,9 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     /// <summary>The public side of the member; null until it has started, and in the virtual cluster.</summary>
     public ISwimCluster? Cluster { get; private set; }
 
-    public bool IsTestHost { get; init; }
+    public bool IsTestHost => TestHost is not null;
+
+    public ITestHost? TestHost { get; init; }
 
     /// <summary>Publishes the tags of a service with a new editor; null for a node without a service.</summary>
     public Func<TagEditor, Task>? TagEditing { get; init; }

@@ -114,6 +114,19 @@ internal sealed class MemberStop(
         await close(limit.Token).ConfigureAwait(false);
     }
 
+    /// <summary>Ends a member as a crash of its process would. The messenger closes first, because an extension that stops may release what it holds.</summary>
+    public Task CrashAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _disposals, 1) != 0)
+        {
+            return Task.CompletedTask;
+        }
+
+        context.Messenger.Close();
+        context.Stop();
+        return close(cancellationToken);
+    }
+
     /// <summary>Ends the extensions and the messenger of a member whose loop has failed, without any wait.</summary>
     public async Task AbortAsync()
     {

@@ -33,6 +33,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         var clock = new MemberClock(options.TimeProvider.GetUtcNow());
         var telemetry = new NodeTelemetry(options.MeterFactory, options.NodeName, clock);
         _loop = new NodeLoop(options, telemetry);
+        TestControls = Context.TestHost is { } test ? new(_loop, messenger, test) : null;
         _readers = new NodeReaders(options.EventQueueCapacity, telemetry);
 
         try
@@ -229,6 +230,12 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     internal MemberContext Context { get; }
 
     internal MemberStop Stop { get; }
+
+    /// <summary>Null unless the node belongs to a test host.</summary>
+    internal TestControls? TestControls { get; }
+
+    /// <summary>Whether its metadata has all that its features and subscriptions offer now.</summary>
+    internal bool HasPublishedOffer => _parts.MessengerFeed.HasPublished(Context.Messenger.Driver.Offer);
 
     internal Life Life => Member.Life.Now;
 

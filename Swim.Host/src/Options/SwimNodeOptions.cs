@@ -234,8 +234,8 @@ public sealed partial record SwimNodeOptions
     public TimeSpan JoinRetryMax { get; init; } = TimeSpan.FromSeconds(4);
 
     /// <summary>
-    /// Whether the node leaves the cluster gracefully when it is disposed. The default is true. If false,
-    /// other members see a crash.
+    /// Whether the node leaves the cluster gracefully when it is disposed. The default is true. If false, other members see a crash,
+    /// unless the node belongs to a host that is stopped, which always leaves. To crash a test host, call <c>SwimTestCluster.CrashAsync</c>.
     /// </summary>
     public bool LeaveOnDispose { get; init; } = true;
 

@@ -60,6 +60,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     public CancellationToken Stopping => _stopping.Token;
 
+    public bool IsAsleep => _alarm.IsAsleep;
+
     private long Ticks => _options.TimeProvider.GetElapsedTime(_startedAt).Ticks;
 
     private Moment Now => new(Ticks, _options.TimeProvider.GetUtcNow());
@@ -214,6 +216,12 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     private void CheckPorts(CheckPortsClosed check, Action<object?> ended)
     {
+        if (check.EndPoints.Any(other => Packets.IsSeparatedFrom?.Invoke(other) == true))
+        {
+            Post(() => ended(false));
+            return;
+        }
+
         ClosedPorts ports = null!;
         ports = ClosedPorts.Check(check, Sockets, result => Post(() => End(result)));
 

@@ -50,7 +50,8 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
     /// <summary>Waits for sockets, and leaves those in the lists that are ready. Tests replace it.</summary>
     public Action<List<Socket>, List<Socket>, List<Socket>, TimeSpan> Select { get; init; } = Socket.Select;
 
-    public bool IsCutOff => _isCutOff;
+    /// <summary>Tells to which members no connection opens, because a test has split the network; null outside of a test cluster.</summary>
+    public Predicate<IPEndPoint>? IsSeparatedFrom { get; set; }
 
     public bool HasQueued => !_frames.IsEmpty || !_failures.IsEmpty;
 
@@ -59,14 +60,28 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
 
     private TimeSpan Now => settings.Clock.GetElapsedTime(_startedAt);
 
-    /// <summary>While cut off all connections are closed, none is accepted, and each frame fails: a network that is down.</summary>
+    /// <summary>Whether no connection has anything to read, to write or to hand on.</summary>
+    public bool IsIdle()
+    {
+        using var scope = _lock.EnterScope();
+        return _isDisposed
+            || !(
+                HasQueued
+                || _sockets.Listener.Poll(0, SelectMode.SelectRead)
+                || _links.Exists(link => link.IsBusy)
+            );
+    }
+
+    public bool Reaches(IPEndPoint member) => !_isCutOff && IsSeparatedFrom?.Invoke(member) != true;
+
+    /// <summary>While cut off all connections are closed, none is accepted, and each frame fails. Connections across a split are closed either way.</summary>
     public void CutOff(bool isCutOff)
     {
-        lock (_lock)
-        {
-            _isCutOff = isCutOff;
-            _links.FindAll(_ => isCutOff).ForEach(link => Close(link.Connection));
-        }
+        using var scope = _lock.EnterScope();
+        _isCutOff = isCutOff;
+        _links
+            .FindAll(link => link.IsIncoming ? isCutOff : !Reaches(link.Remote))
+            .ForEach(link => Close(link.Connection));
     }
 
     /// <summary>Takes a frame that arrived. The caller returns its buffer.</summary>
@@ -323,6 +338,10 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         if (open is null && outgoing.Count >= most)
         {
             telemetry.StreamRefused(StreamRefusal.SendQueueFull);
+        }
+        else if (IsSeparatedFrom?.Invoke(remote) == true)
+        {
+            DialFailed?.Invoke(new(member, use.Purpose, IsRefusal: false, "the test has split the network"));
         }
         else if (open is null && !_isCutOff)
         {

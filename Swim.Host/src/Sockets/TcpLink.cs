@@ -21,6 +21,13 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
     /// <summary>Whether no frame has arrived, and no byte waits to be read.</summary>
     public bool IsSilent => !_hasRead && Socket?.Available == 0;
 
+    /// <summary>Whether it is connecting or closing, or has bytes to write or to read.</summary>
+    public bool IsBusy =>
+        ConnectBy is not null
+        || connection.IsClosed
+        || connection.QueuedBytes > 0
+        || Socket!.Poll(0, SelectMode.SelectRead);
+
     /// <summary>When the time to connect is over; null once it is connected.</summary>
     public TimeSpan? ConnectBy { get; set; }
 

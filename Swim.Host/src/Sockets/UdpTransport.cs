@@ -81,6 +81,9 @@ internal sealed class UdpTransport : IDisposable
     /// <summary>While true nothing is sent, and datagrams that arrive are dropped: a network that is down.</summary>
     public bool IsCutOff { get; set; }
 
+    /// <summary>Tells to which members nothing is sent, because a test has split the network; null outside of a test cluster.</summary>
+    public Predicate<IPEndPoint>? IsSeparatedFrom { get; set; }
+
     /// <summary>Sets the source address of a socket that listens at all; null leaves it to the system, as is all that others than Linux can do.</summary>
     public void SendFrom(IPAddress? address) =>
         _source =
@@ -147,7 +150,7 @@ internal sealed class UdpTransport : IDisposable
             {
                 _telemetry.SendFailed();
             }
-            else if (!IsCutOff)
+            else if (!IsCutOff && IsSeparatedFrom?.Invoke(destination.EndPoint) != true)
             {
                 var from = _source?.IsIPv4 == destination.IsIPv4 ? _source.Value.Message : null;
 

@@ -10,6 +10,7 @@ internal sealed class Alarm : IDisposable
     private readonly ITimer? _timer;
     private long _timerAt = MemberClock.Never;
     private volatile bool _hasRung;
+    private volatile bool _isWaiting;
 
     public Alarm(TimeProvider clock) =>
         _timer =
@@ -17,12 +18,17 @@ internal sealed class Alarm : IDisposable
                 ? null
                 : clock.CreateTimer(Ring, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
+    /// <summary>Whether the thread sleeps, and has not been woken. Any thread may read it.</summary>
+    public bool IsAsleep => !_event.IsSet && _isWaiting;
+
     public void Wake() => _event.Set();
 
     /// <summary>Sleeps for that time, or until <see cref="Wake"/> is called. The caller looks for work afterwards, so no wake-up is lost.</summary>
     public void Sleep(int milliseconds)
     {
+        _isWaiting = milliseconds != 0;
         _event.Wait(milliseconds);
+        _isWaiting = false;
         _event.Reset();
     }
 

@@ -10,15 +10,16 @@ internal sealed class SerialQueue : ISerialQueue
 
     private readonly ConcurrentQueue<Action> _posted = [];
     private readonly Action _run;
+    private readonly PendingWork? _pending;
     private bool _isRunning;
 
-    public SerialQueue() => _run = Run;
+    public SerialQueue(PendingWork? pending = null) => (_run, _pending) = (Run, pending);
 
     private static SharedThreads Threads => ThreadStarter.Shared.Threads;
 
     public void Post(Action work)
     {
-        _posted.Enqueue(work);
+        _posted.Enqueue(_pending?.Track(work) ?? work);
 
         if (TryBeginRunning())
         {

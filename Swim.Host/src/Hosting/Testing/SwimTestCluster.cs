@@ -1,119 +1,140 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Swim.Host;
 
 /// <summary>
-/// A cluster of test hosts in one process. Pass the same object to <c>IsolateSwim</c> of each host. They can then start and stop in any
-/// order, also at the same time. They share a random key, so members of other tests cannot join them.
+/// A cluster of test hosts in one process, which a test can crash, split and give a fake clock. Pass the same object to <c>IsolateSwim</c> of each
+/// host. They can then start and stop in any order, also at the same time. They share a random key, so members of other tests cannot join them.
 /// </summary>
+/// <remarks>Its methods name a host by its services: <c>Services</c> of a <c>WebApplicationFactory</c> or of an <c>IHost</c>.</remarks>
 public sealed class SwimTestCluster
 {
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(10);
 
-    private readonly Lock _lock = new();
+    /// <summary>
+    /// The function that moves the test's fake clock forward, such as <c>Advance</c> of a <c>FakeTimeProvider</c>. Register that clock as the
+    /// <see cref="TimeProvider"/> of each host. The default is null, for hosts that use the real time.
+    /// </summary>
+    public Action<TimeSpan>? AdvanceClock
+    {
+        get;
+        init => (field, Time) = (value, value is null ? null : new TestTime(Members, value));
+    }
 
-    // By the name that was given to AddSwim, so that two members of one host stay apart.
-    private readonly Dictionary<string, SwimKey> _keys = [];
-    private readonly List<Started> _started = [];
+    internal TestMembers Members { get; } = new();
+
+    /// <summary>Null without a fake clock.</summary>
+    internal TestTime? Time { get; private init; }
 
     /// <summary>
-    /// Waits until the members of all hosts that run now know each other, with their names, tags and subscriptions, and no longer know
-    /// those that have stopped. A <c>WebApplicationFactory</c> starts its host only when it is first used, so create its client before.
+    /// Waits until the members of all hosts that run now know each other, with their names, tags and subscriptions, and no longer know those that have
+    /// stopped, have crashed, or are on another side of a split. If the cluster has a fake clock, this advances that clock for as long as it takes.
     /// </summary>
+    /// <remarks>A <c>WebApplicationFactory</c> starts its host only when it is first used, so create its client before.</remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidOperationException">No host of this cluster runs.</exception>
+    /// <exception cref="InvalidOperationException">No host of this cluster runs, or a host does not use the cluster's fake clock.</exception>
     public async Task WaitUntilFormedAsync(CancellationToken cancellationToken = default)
     {
-        using var timer = new PeriodicTimer(CheckPeriod);
-
-        while (!IsFormed())
+        try
         {
-            await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
-        }
-
-        var joins = Running().Select(started => started.Node.WaitWhileJoiningAsync(cancellationToken));
-        await Task.WhenAll(joins).ConfigureAwait(false);
-    }
-
-    /// <summary>The key of the members that were added under this name.</summary>
-    internal SwimKey KeyOf(string name)
-    {
-        lock (_lock)
-        {
-            _keys.TryAdd(name, SwimKey.Create());
-            return _keys[name];
-        }
-    }
-
-    /// <summary>Starts a member with the running ones as its seeds. Members start one at a time, so only the first has no seed.</summary>
-    internal SwimNode Start(string name, SwimNodeOptions options, NodeStarter start)
-    {
-        lock (_lock)
-        {
-            _started.RemoveAll(started => started.Node.Completion.IsCompleted);
-            var others = Running().FindAll(other => other.Cluster == (name, options.ClusterName));
-            var own = options with
-            {
-                Seeds =
-                [
-                    .. options.Seeds,
-                    .. others.Select(other => SeedAddress.Parse($"{other.Node.LocalEndPoint}")),
-                ],
-                Name = options.Name is { } wanted ? FreeName(wanted, others) : null,
-            };
-            var node = start(own);
-            _started.Add(new Started((name, options.ClusterName), own.Name, node));
-            return node;
-        }
-    }
-
-    /// <summary>All test hosts read the same settings and run on one machine, so they would have the same name.</summary>
-    private static string FreeName(string wanted, List<Started> others) =>
-        Enumerable
-            .Range(1, others.Count + 1)
-            .Select(number => number == 1 ? wanted : $"{wanted}-{number}")
-            .First(name => !others.Exists(other => other.MemberName == name));
-
-    private static bool Knows(SwimSnapshot<NodeIdentity> observer, SwimSnapshot<NodeIdentity> other)
-    {
-        other.TryGetMetadata(other.Identity, out var published);
-        observer.TryGetMetadata(other.Identity, out var received);
-        return observer.TryGetMember(other.Identity, out var record)
-            && record.IsActive
-            && published.Span.SequenceEqual(received.Span);
-    }
-
-    private List<Started> Running()
-    {
-        lock (_lock)
-        {
-            return _started.FindAll(started =>
-                !started.Node.Completion.IsCompleted && !started.Node.Snapshot.HasLeft
+            await WaitUntilAsync(IsFormed, cancellationToken).ConfigureAwait(false);
+            var joins = Task.WhenAll(
+                Members.Running.Select(one => one.Node!.WaitWhileJoiningAsync(cancellationToken))
             );
+            await WaitUntilAsync(HaveJoined, cancellationToken).ConfigureAwait(false);
+            await joins.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
+        catch (OperationCanceledException error) when (Members.Running.Exists(one => one.HasUnknownClock))
+        {
+            throw new OperationCanceledException(TestMember.ClockAdvice, error, error.CancellationToken);
+        }
+
+        // The real time passes by itself.
+        bool HaveJoined() => Time is null || Members.Running.TrueForAll(one => one.Node!.Life.HasState);
     }
 
-    private bool IsFormed()
+    /// <summary>
+    /// Lets time pass on the cluster's fake clock. It moves in steps of at most half a second, and the members finish each step before the
+    /// next, so no member is suspected and no scheduled run is skipped.
+    /// </summary>
+    /// <remarks>The clock waits up to two real seconds for each scheduled run of a job. It does not wait for your own background services.</remarks>
+    /// <param name="time">How much time passes. With zero, it only waits until the members have nothing to do.</param>
+    /// <param name="cancellationToken">Cancels the wait. The clock keeps the steps that it has made.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
+    /// <exception cref="InvalidOperationException">The cluster has no fake clock, or a host does not use that clock.</exception>
+    public Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
-        var running = Running();
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        return Time?.PassAsync(time, cancellationToken)
+            ?? throw new InvalidOperationException(
+                "This test cluster has no fake clock. Create it as new SwimTestCluster { AdvanceClock = clock.Advance }, and register that clock as the TimeProvider of each host."
+            );
+    }
 
-        if (running.Count == 0)
+    /// <summary>
+    /// Ends the members of a host and all their features, without a leave or any handover. The other hosts see what they would see after
+    /// <c>kill -9</c>.
+    /// </summary>
+    /// <remarks>The runs of its jobs are cancelled. The rest of the host keeps running, so dispose it as usual.</remarks>
+    /// <param name="host">The services of the host.</param>
+    /// <param name="cancellationToken">Cancels the wait for the end of the members.</param>
+    /// <exception cref="ArgumentException">The host does not belong to this cluster, or has not started.</exception>
+    public Task CrashAsync(IServiceProvider host, CancellationToken cancellationToken = default) =>
+        Task.WhenAll(MembersOf(host, nameof(host)).Select(member => member.CrashAsync(cancellationToken)));
+
+    /// <summary>
+    /// Splits the network, so that no packet or message passes between the groups until <see cref="Heal"/>. The hosts that no group names,
+    /// and those that start later, form one more group. A further split replaces this one.
+    /// </summary>
+    /// <param name="groups">The services of the hosts in each group.</param>
+    /// <exception cref="ArgumentException">A host does not belong to this cluster, has not started, or is named twice.</exception>
+    public void Split(params IEnumerable<IServiceProvider>[] groups)
+    {
+        ArgumentNullException.ThrowIfNull(groups);
+        var sides = Array.ConvertAll(
+            groups,
+            group => group.SelectMany(host => MembersOf(host, nameof(groups))).ToArray()
+        );
+        var named = sides.SelectMany(side => side).ToList();
+
+        if (named.Count == 0 || named.Distinct().Count() < named.Count)
         {
-            throw new InvalidOperationException(
+            throw new ArgumentException("Name at least one host, and each host only once.", nameof(groups));
+        }
+
+        Members.Split(sides);
+    }
+
+    /// <summary>Ends a split. The sides find each other by themselves, which <see cref="WaitUntilFormedAsync"/> waits for.</summary>
+    public void Heal() => Members.Split([]);
+
+    private TestMember[] MembersOf(IServiceProvider host, string argument)
+    {
+        ArgumentNullException.ThrowIfNull(host, argument);
+        return
+            host.GetService<TestIsolation>() is { Started: [_, ..] members } isolation
+            && isolation.Cluster == this
+            ? members
+            : throw new ArgumentException(
+                "The host has no member in this test cluster. Call services.IsolateSwim(cluster) with this cluster, and start the host.",
+                argument
+            );
+    }
+
+    private bool IsFormed() =>
+        Members.Running.Count > 0
+            ? Members.IsFormed
+            : throw new InvalidOperationException(
                 "No host of this test cluster runs. Start the hosts first: a WebApplicationFactory starts at CreateClient."
             );
+
+    private async Task WaitUntilAsync(Func<bool> holds, CancellationToken cancellationToken)
+    {
+        while (!holds())
+        {
+            await (
+                Time?.PassAsync(Time.Step, cancellationToken) ?? Task.Delay(CheckPeriod, cancellationToken)
+            ).ConfigureAwait(false);
         }
-
-        return running
-            .GroupBy(started => started.Cluster, started => started.Node.Snapshot)
-            .All(cluster => cluster.All(observer => SeesExactly(observer, [.. cluster])));
-
-        static bool SeesExactly(SwimSnapshot<NodeIdentity> observer, List<SwimSnapshot<NodeIdentity>> all) =>
-            observer.Members.Count == all.Count - 1
-            && all.TrueForAll(other => other.Identity == observer.Identity || Knows(observer, other));
     }
-
-    private sealed record Started(
-        (string Name, string ClusterName) Cluster,
-        string? MemberName,
-        SwimNode Node
-    );
 }

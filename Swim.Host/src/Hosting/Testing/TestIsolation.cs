@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -11,11 +12,25 @@ namespace Swim.Host;
 internal sealed class TestIsolation(SwimTestCluster cluster, Action<SwimOptions>? configure)
     : IPostConfigureOptions<SwimOptions>
 {
+    private readonly ConcurrentQueue<TestMember> _members = [];
+
     public SwimTestCluster Cluster => cluster;
+
+    /// <summary>The members of this host that have started, also those that have ended since.</summary>
+    public TestMember[] Started => [.. _members.Where(member => member.Node is not null)];
+
+    /// <param name="name">The name that was given to <c>AddSwim</c>.</param>
+    /// <param name="crash">Ends that member as a crash would.</param>
+    public TestMember MemberOf(string name, Func<CancellationToken, Task> crash)
+    {
+        var member = new TestMember(cluster.Members, cluster.Time, name, crash);
+        _members.Enqueue(member);
+        return member;
+    }
 
     public void PostConfigure(string? name, SwimOptions options)
     {
-        var key = cluster.KeyOf(name ?? Options.DefaultName);
+        var key = cluster.Members.KeyOf(name ?? Options.DefaultName);
         options.Bind = "127.0.0.1:0";
         options.Advertise = null;
         options.Seeds.Clear();

@@ -138,7 +138,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     {
         try
         {
-            if (streams.IsCutOff)
+            if (!streams.Reaches(remote))
             {
                 Fail(SocketError.NetworkDown);
                 return;

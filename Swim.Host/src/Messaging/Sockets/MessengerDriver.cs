@@ -25,7 +25,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     private Action<Closure>? _examine;
     private Action<NodeIdentity, TcpSign>? _noteTcp;
     private Action<NodeIdentity, ChannelSegment>? _send;
-    private MemberOffer? _offer;
+    private volatile MemberOffer? _offer;
 
     public MessengerDriver(
         MessagingOptions options,
@@ -43,6 +43,9 @@ internal sealed class MessengerDriver : IMessengerEffects
 
     /// <summary>Is called when an exception ends the messenger.</summary>
     public Action<Exception>? Failed { get; set; }
+
+    /// <summary>The latest offer of the messenger. Any thread may read it.</summary>
+    public MemberOffer? Offer => _offer;
 
     /// <summary>Gives the messenger its member. Until then its subscriptions are not announced, and its messages wait.</summary>
     public void Attach(

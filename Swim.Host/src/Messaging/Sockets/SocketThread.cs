@@ -90,11 +90,33 @@ internal sealed class SocketThread : ISerialQueue
     public ITimer CreateTimer(TimeProvider clock, Action ring) =>
         ThreadStarter.Shared.CreateTimer(clock, Post, ring);
 
-    public void Add(Socket socket, IServedSocket served) => _served.Add(socket, served);
+    /// <summary>Whether the thread has no work, and no socket would give it any. Any thread may call it.</summary>
+    public bool IsIdle()
+    {
+        lock (_served)
+        {
+            // The sockets come first, because the thread runs before it takes what they have.
+            return !_served.Any(one => one.Value.WantsToWrite || one.Key.Poll(0, SelectMode.SelectRead))
+                && _activity != Activity.Running
+                && !HasWork;
+        }
+    }
+
+    public void Add(Socket socket, IServedSocket served)
+    {
+        lock (_served)
+        {
+            _served.Add(socket, served);
+        }
+    }
 
     public void Close(Socket socket)
     {
-        _served.Remove(socket);
+        lock (_served)
+        {
+            _served.Remove(socket);
+        }
+
         socket.Dispose();
 
         if (_served.Count == 0)

@@ -13,6 +13,8 @@ internal sealed class LeaseMembers
     private readonly ProcessEnds _ends;
     private readonly RivalRows _rivals;
     private readonly WitnessVotes _votes;
+    private readonly Surroundings<NodeIdentity> _surroundings;
+    private readonly Surroundings<NodeIdentity>? _beforeAllHostsAreKnown;
     private readonly Dictionary<string, Chosen> _byFilter = [];
 
     // A step must see the same facts throughout, and all leases must take a step when one of them changes.
@@ -40,28 +42,37 @@ internal sealed class LeaseMembers
         // R24.2: a strict holder keeps the vote on its list while its witness fails, because no successor could put it back.
         var openVote = _votes.HasFailed && !_ends.IsStrict ? null : _votes.Open;
         NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
-        Surroundings = new Surroundings<NodeIdentity>(
-            self,
-            _ends.IsStrict,
-            hasJoined: !view.IsJoining,
-            mayBeUnheard: view.Reach.HasFlag(Reach.MayBeUnheard),
-            isAlone: Snapshot.Members.Count == 0,
-            isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
-            strangers,
-            hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
-            openVote is { } witnessVote ? new(witnessVote) : null,
-            _votes.Won,
-            _rivals.IsUndecided,
-            view.Seeds.FindUnmet(Snapshot, _ends.IsStrict),
-            FactsOf
-        );
+        _surroundings = Describe(view.Reach.HasFlag(Reach.MayBeUnheard));
+        _beforeAllHostsAreKnown = member.IsTestHost ? Describe(mayBeUnheard: true) : null;
+
+        Surroundings<NodeIdentity> Describe(bool mayBeUnheard) =>
+            new(
+                self,
+                _ends.IsStrict,
+                hasJoined: !view.IsJoining,
+                mayBeUnheard,
+                isAlone: Snapshot.Members.Count == 0,
+                isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
+                strangers,
+                hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
+                openVote is { } witnessVote ? new(witnessVote) : null,
+                _votes.Won,
+                _rivals.IsUndecided,
+                view.Seeds.FindUnmet(Snapshot, _ends.IsStrict),
+                FactsOf
+            );
     }
 
     public SwimSnapshot<NodeIdentity> Snapshot { get; }
 
     public InstanceCensus Census { get; }
 
-    public Surroundings<NodeIdentity> Surroundings { get; }
+    /// <summary>
+    /// A test host has a short <c>SettleTime</c>, which a busy machine can outlast. But its test cluster knows which other hosts run. So it begins no lease
+    /// until it knows the jobs of them all, and of two hosts that begin one, the later always knows of the earlier.
+    /// </summary>
+    public Surroundings<NodeIdentity> Surroundings =>
+        _member.TestHost?.KnowsAllHosts(Snapshot) == false ? _beforeAllHostsAreKnown! : _surroundings;
 
     public RivalRead Rivals { get; }
 

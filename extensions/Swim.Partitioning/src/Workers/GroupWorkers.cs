@@ -170,6 +170,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         worker.Run = run;
         _runs = _runs.Add(run);
         WorkerLog.Begins(world.Logger, world.Setup.Name, KeyList.TextOf(worker.Key), worker.Number);
+        world.Effects.Member.TestHost?.HoldClock(run);
         world.Effects.BeginWork(() => RunAsync(run), fault => Ended(worker, run, fault));
     }
 
@@ -188,13 +189,16 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
         if (!run.IsCancelled)
         {
-            await world.Setup.Work(run.Occasion, run.Cancellation.Token).ConfigureAwait(false);
+            var work = world.Setup.Work(run.Occasion, run.Cancellation.Token);
+            world.Effects.Member.TestHost?.ReleaseClock(run);
+            await work.ConfigureAwait(false);
         }
     }
 
     private void Ended(Worker worker, Run run, Exception? fault)
     {
         var (name, key) = (world.Setup.Name, KeyList.TextOf(worker.Key));
+        world.Effects.Member.TestHost?.ReleaseClock(run);
 
         if (run.IsCancelled)
         {

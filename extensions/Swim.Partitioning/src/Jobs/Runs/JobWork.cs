@@ -25,12 +25,16 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
 
     public bool IsRunning => _run is not null;
 
+    // A fake clock waits while a run begins and while it is being cancelled, and for the whole of a run that ends by itself.
+    private ITestHost? TestHost => effects.Member.TestHost;
+
     /// <param name="lease">The lease under which it runs; null for none.</param>
     /// <param name="ended">Is called later, under the job's lock.</param>
     public void Begin(JobRun run, Lease? lease, Action<RunEnd> ended)
     {
         var running = new Running(run, lease, new CancellationTokenSource(), ended, effects.AwakeNow);
         _run = running;
+        TestHost?.HoldClock(running);
         effects.BeginWork(() => RunAsync(running), fault => End(running, fault));
     }
 
@@ -74,6 +78,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     {
         if (_run is { } running)
         {
+            TestHost?.HoldClock(running);
             effects.Cancel(running.Cancellation);
         }
     }
@@ -84,6 +89,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         if (_run is { HasEnded: false, Lease: not null } running && status.Number != running.Run.HolderNumber)
         {
             running.HasLostLease = true;
+            TestHost?.HoldClock(running);
             effects.Cancel(running.Cancellation);
         }
     }
@@ -98,6 +104,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             _run = null;
             _patience = running.IsWithdrawn ? _patience : FirstPatience;
             running.Ended(new RunEnd(fault, running.HasLostLease, running.LacksLock));
+            TestHost?.ReleaseClock(running);
         }
     }
 
@@ -151,6 +158,12 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             var work = setup.Options.AcquireLock is { } acquire
                 ? JobLock.RunAsync(acquire, running.Run, setup.Work, () => running.LacksLock = true, stop)
                 : setup.Work(stop);
+
+            if (running.Run is { ScheduledAt: null, IsRequested: false } && !stop.IsCancellationRequested)
+            {
+                TestHost?.ReleaseClock(running);
+            }
+
             await work.ConfigureAwait(false);
         }
         finally

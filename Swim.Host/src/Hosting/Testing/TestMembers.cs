@@ -1,0 +1,122 @@
+using System.Collections.Immutable;
+using System.Net;
+
+namespace Swim.Host;
+
+/// <summary>The members of a test cluster, and the sides of its split. Members read both without a lock, on their own threads.</summary>
+internal sealed class TestMembers
+{
+    private readonly Lock _lock = new();
+
+    // By the name that was given to AddSwim, so that two members of one host stay apart.
+    private readonly Dictionary<string, SwimKey> _keys = [];
+    private volatile ImmutableList<TestMember> _started = [];
+
+    // A member without an entry is on the side 0.
+    private volatile ImmutableDictionary<IPEndPoint, int> _sides = [];
+
+    /// <summary>The nodes that have not ended. Some may have left, and still be handing their data over.</summary>
+    public IEnumerable<SwimNode> Nodes =>
+        _started.Select(one => one.Node!).Where(node => !node.Completion.IsCompleted);
+
+    public List<TestMember> Running =>
+        [.. _started.Where(one => one.Node is { Completion.IsCompleted: false, Snapshot.HasLeft: false })];
+
+    /// <summary>Whether each running member knows exactly those on its side, with their present metadata.</summary>
+    public bool IsFormed =>
+        Running.TrueForAll(member =>
+            member.Node!.Snapshot is var snapshot
+            && snapshot.Members.Count == PeersOf(member).Count
+            && member.KnowsAllHosts(snapshot)
+        );
+
+    /// <summary>The key of the members that were added under this name.</summary>
+    public SwimKey KeyOf(string name)
+    {
+        lock (_lock)
+        {
+            _keys.TryAdd(name, SwimKey.Create());
+            return _keys[name];
+        }
+    }
+
+    /// <summary>Starts a member with the running ones as its seeds. Members start one at a time, so only the first has no seed.</summary>
+    public SwimNode Start(TestMember member, SwimNodeOptions options, NodeStarter start)
+    {
+        lock (_lock)
+        {
+            var others = NodesOf(member.Name, options.ClusterName);
+            var own = options with
+            {
+                Seeds =
+                [
+                    .. options.Seeds,
+                    .. others.Select(other => SeedAddress.Parse($"{other.LocalEndPoint}")),
+                ],
+                Name = options.Name is { } wanted ? FreeName(wanted, others) : null,
+            };
+            var node = start(own);
+
+            // The system may have given it the port of a member that has ended.
+            _sides = _sides.Remove(node.LocalEndPoint);
+            member.Node = node;
+            _started = _started.RemoveAll(one => one.Node!.Completion.IsCompleted).Add(member);
+            return node;
+        }
+    }
+
+    /// <summary>Puts each group on a side of its own, and all other members on one more. No groups end the split.</summary>
+    public void Split(IEnumerable<TestMember[]> groups)
+    {
+        lock (_lock)
+        {
+            _sides = ImmutableDictionary<IPEndPoint, int>.Empty.SetItems(
+                from side in groups.Index()
+                from member in side.Item
+                select KeyValuePair.Create(member.Node!.LocalEndPoint, side.Index + 1)
+            );
+        }
+
+        foreach (var node in Nodes)
+        {
+            node.TestControls!.CloseSeparatedConnections();
+        }
+    }
+
+    /// <param name="one">Null for a member that is just starting.</param>
+    /// <param name="other">Any endpoint.</param>
+    public bool AreSeparated(IPEndPoint? one, IPEndPoint other) =>
+        _sides is { IsEmpty: false } sides
+        && (one is null ? 0 : sides.GetValueOrDefault(one)) != sides.GetValueOrDefault(other);
+
+    /// <summary>Whether this snapshot of a member has all running members on its side, with their present metadata.</summary>
+    public bool AreKnownIn(SwimSnapshot<NodeIdentity> snapshot, TestMember member) =>
+        PeersOf(member).TrueForAll(other => Knows(snapshot, other.Snapshot));
+
+    /// <summary>All test hosts read the same settings and run on one machine, so they would have the same name.</summary>
+    private static string FreeName(string wanted, List<SwimNode> others) =>
+        Enumerable
+            .Range(1, others.Count + 1)
+            .Select(number => number == 1 ? wanted : $"{wanted}-{number}")
+            .First(name => !others.Exists(other => other.Options.Name == name));
+
+    private static bool Knows(SwimSnapshot<NodeIdentity> observer, SwimSnapshot<NodeIdentity> other)
+    {
+        other.TryGetMetadata(other.Identity, out var published);
+        observer.TryGetMetadata(other.Identity, out var received);
+        return observer.TryGetMember(other.Identity, out var record)
+            && record.IsActive
+            && published.Span.SequenceEqual(received.Span);
+    }
+
+    private List<SwimNode> NodesOf(string name, string clusterName) =>
+        [
+            .. from member in Running
+            where member.Name == name && member.Node!.Options.ClusterName == clusterName
+            select member.Node!,
+        ];
+
+    private List<SwimNode> PeersOf(TestMember member) =>
+        NodesOf(member.Name, member.Node!.Options.ClusterName)
+            .FindAll(other => other != member.Node && !member.IsSeparatedFrom(other.LocalEndPoint));
+}
