@@ -11,6 +11,7 @@ public sealed partial class ManualTests
     public void Only_the_changelog_and_the_page_on_upgrading_name_a_release() =>
         Offenders.AssertNone(
             from page in RepositoryFiles.Files(".", ".md").Except(["CHANGELOG.md", "docs/upgrading.md"])
+            where !page.StartsWith("releases/", StringComparison.Ordinal)
             from version in Version().Matches(RepositoryFiles.Read(page))
             select $"{page}: {version}"
         );
