@@ -36,21 +36,23 @@ items:
             href: tla/README.md
           - name: Checks of each guarantee
             href: spec/verification.md
-          - name: Experiments
-            href: spec/experiments.md
           - name: Scenarios
             href: spec/scenarios/README.md
       - name: Performance
-        href: spec/performance.md
+        href: measurements/README.md
         items:
           - name: Caches
-            href: spec/caches-performance.md
+            href: measurements/caches.md
           - name: Messages
-            href: spec/messages-performance.md
+            href: measurements/messages.md
           - name: SignalR
-            href: spec/signalr-performance.md
+            href: measurements/signalr.md
           - name: Failures
-            href: spec/failures.md
+            href: measurements/failures.md
+          - name: Other features
+            href: measurements/features.md
+          - name: Experiments
+            href: measurements/experiments.md
   - name: Features
     expanded: true
     items:

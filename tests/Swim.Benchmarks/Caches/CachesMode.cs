@@ -2,7 +2,7 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Caches;
 
-/// <summary>Caches beside FusionCache. <c>spec/caches-performance.md</c> has the method and the figures.</summary>
+/// <summary>Caches beside FusionCache. <c>measurements/caches.md</c> has the method and the figures.</summary>
 internal sealed class CachesMode(CachesOptions options)
 {
     private const int MaxRounds = 90;

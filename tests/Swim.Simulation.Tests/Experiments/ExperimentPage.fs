@@ -6,14 +6,14 @@ open Expecto
 open Swim.Simulation
 open Swim.TestKit
 
-let private page = lazy File.ReadAllLines(RepositoryFiles.PathOf("spec", "experiments.md"))
+let private page = lazy File.ReadAllLines(RepositoryFiles.PathOf("measurements", "experiments.md"))
 
 /// The cells of a row of the page: of the table under the heading `title`, the row that begins with `first`.
 let private committed (title: string) (first: string) : string list =
     let cells (line: string) = line.Trim('|', ' ').Split '|' |> Array.map _.Trim() |> List.ofArray
 
     let under = page.Value |> Array.skipWhile (fun line -> line <> $"### {title}")
-    Expect.isNonEmpty under $"spec/experiments.md has a table \"{title}\""
+    Expect.isNonEmpty under $"measurements/experiments.md has a table \"{title}\""
 
     under
     |> Seq.skip 1
@@ -21,7 +21,7 @@ let private committed (title: string) (first: string) : string list =
     |> Seq.filter (fun line -> line.StartsWith '|')
     |> Seq.map cells
     |> Seq.tryFind (fun row -> row.Head = first)
-    |> fun row -> Expect.wantSome row $"\"{title}\" of spec/experiments.md has a row {first}"
+    |> fun row -> Expect.wantSome row $"\"{title}\" of measurements/experiments.md has a row {first}"
 
 /// The cells of the row of a table that begins with `first`, as the page would have them.
 let private computed (table: Table) (first: string) : string list =
@@ -50,12 +50,12 @@ let LifeguardFraction = 10_000
 let tests =
     long
         testList
-        "spec/experiments.md"
+        "measurements/experiments.md"
         [
-            testCase "spec/experiments.md has the rows of the SWIM paper for 8 members that the code gives"
+            testCase "measurements/experiments.md has the rows of the SWIM paper for 8 members that the code gives"
             <| agrees "swim-paper" 1_000_000 (fun case -> case.Key.Contains "/n8/") (fun _ -> [ "8" ])
 
-            testCase "spec/experiments.md has the row of Lifeguard for one paused member that the code gives"
+            testCase "measurements/experiments.md has the row of Lifeguard for one paused member that the code gives"
             <| agrees
                 "lifeguard"
                 LifeguardFraction
@@ -76,7 +76,7 @@ let tests =
                 for case, outcome in finished do
                     Expect.equal outcome.FalsePositives.AboutHealthy 0L case.Key
 
-            testCase "spec/experiments.md has the rows of one member that joins 15 others that the code gives"
+            testCase "measurements/experiments.md has the rows of one member that joins 15 others that the code gives"
             <| agrees
                 "completeness"
                 1_000_000
