@@ -18,6 +18,18 @@ items:
         href: docs/moving-from-redis.md
       - name: The shop sample
         href: samples/Shop/README.md
+      - name: Further examples
+        items:
+          - name: Blazor Server on three instances
+            href: samples/Blazor/README.md
+          - name: An Aspire AppHost
+            href: samples/AspireCluster/README.md
+          - name: A reverse proxy with YARP
+            href: samples/Gateway/README.md
+          - name: Your own dashboard page
+            href: samples/DashboardPage/README.md
+          - name: Faults in the simulator
+            href: samples/SimulatedFaults/README.md
   - name: The SWIM library
     expanded: true
     items:

@@ -63,7 +63,7 @@ let tests =
                     Expect.equal (text "cause" explained) cause (text "summary" explained)
                     Expect.stringContains (text "summary" explained) words "in words"
 
-                    let page = RepositoryFiles.Read("docs", "troubleshooting.md")
+                    let page = RepositoryFiles.Read("samples", "SimulatedFaults", "README.md")
 
                     if List.contains cause [ "crashed"; "left"; "paused" ] || happens = "at 5s restart 3" then
                         Expect.stringContains page $"| `{happens}` | {words}" "The manual has its row"

@@ -16,9 +16,7 @@ internal sealed class Course(Options options, CancellationToken stop)
     /// <summary>Returns whether all pages passed.</summary>
     public async Task<bool> RunAsync()
     {
-        var pages = options.Pages is []
-            ? Directory.GetFiles(RepositoryFiles.PathOf("docs"), "*.md")
-            : options.Pages;
+        var pages = options.Pages is [] ? AllPages() : options.Pages;
         var guides = pages.Order(StringComparer.Ordinal).Select(Guide.Read).ToList();
         using var workplace = await Workplace.CreateAsync(options, stop);
         await RunAsync(FirstOf(guides), workplace, workplace.Clone);
@@ -44,6 +42,15 @@ internal sealed class Course(Options options, CancellationToken stop)
 
         return _failures == 0;
     }
+
+    /// <summary>The shop does not begin with the project of the first guide, and has tests of its own.</summary>
+    private static string[] AllPages() =>
+        [
+            .. Directory.GetFiles(RepositoryFiles.PathOf("docs"), "*.md"),
+            .. from page in RepositoryFiles.Files("samples", ".md")
+            where page != "samples/Shop/README.md"
+            select RepositoryFiles.PathOf(page),
+        ];
 
     /// <summary>If the command line omits the first guide, only its project is needed, unless it must also install the tool.</summary>
     private Guide FirstOf(List<Guide> guides)

@@ -7,7 +7,8 @@ internal sealed record Guide(string Name, string Text, List<Step> Steps)
 
     public static Guide Read(string path)
     {
-        var name = Path.GetFileName(path);
+        var file = new FileInfo(path);
+        var name = file.Name == "README.md" ? $"{file.Directory!.Name}/{file.Name}" : file.Name;
 
         try
         {

@@ -147,6 +147,9 @@ internal sealed partial class GuideRun(
         else if (workplace.Adapt(step.Command) is { } command)
         {
             var where = step.IsInClone ? workplace.Clone : _folder;
+
+            // A reader's project is beside the clone, but here each page has its own copy.
+            command = step.IsInClone ? command.Replace("../PeerList", $"'{_folder}'") : command;
             await RunAndCheckAsync(await BuildIfNeededAsync(command, where), where, step.Output);
         }
     }

@@ -6,7 +6,7 @@ internal sealed record Options
     public const string Usage = """
         usage: Swim.Guides [--packages FOLDER] [--tool FILE] [--verbose] [PAGE.md ...]
 
-        Runs the commands of these pages, or of all in docs/, and compares their output with what the pages show.
+        Runs the commands of these pages, or of all in docs/ and samples/, and compares their output with what the pages show.
         It needs Linux, root, iproute2, curl and jq. The exit code is 1 if a page fails, and 2 if it cannot run.
 
           --packages  uses these packages, and skips the commands that make them

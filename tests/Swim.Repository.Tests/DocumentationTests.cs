@@ -41,11 +41,11 @@ public sealed partial class DocumentationTests
     [Theory]
     [InlineData("caching.md", "Prices")]
     [InlineData("jobs.md", "NightlyJob")]
-    [InlineData("testing.md", "AspireService")]
+    [InlineData("../samples/AspireCluster/README.md", "AspireService")]
     [InlineData("../extensions/Swim.Aspire.Hosting/README.md", "AspireCluster")]
     [InlineData("discovery.md", "CallByName")]
-    [InlineData("discovery.md", "Gateway")]
-    [InlineData("testing.md", "AspireCluster")]
+    [InlineData("../samples/Gateway/README.md", "Gateway")]
+    [InlineData("../samples/AspireCluster/README.md", "AspireCluster")]
     public void The_program_of_a_guide_is_the_sample_that_is_built(string guide, string sample)
     {
         var page = RepositoryFiles.Read("docs", guide);
@@ -53,19 +53,24 @@ public sealed partial class DocumentationTests
         Assert.Contains(RepositoryFiles.Read("samples", sample, "Program.cs"), programs);
     }
 
-    /// <summary>The scenario <c>lock-faults</c> runs the sample, so its results hold only if the page prints the same files.</summary>
+    /// <summary>The scenario <c>lock-faults</c> runs the sample, so its results hold only if the page prints or copies the same files.</summary>
     [Fact]
     public void The_files_of_the_guide_on_locks_are_those_of_its_sample()
     {
+        var page = RepositoryFiles.Read("docs", "locks.md");
         var printed =
-            from file in SavedFile().Matches(RepositoryFiles.Read("docs", "locks.md"))
+            from file in SavedFile().Matches(page)
             select ($"samples/DatabaseLock/{file.Groups["name"]}", file.Groups["content"].Value);
+        var copied =
+            from name in Regex.Match(page, @"cp samples/DatabaseLock/\{(.*)\}\.cs").Groups[1].Value.Split(',')
+            let file = $"samples/DatabaseLock/{name}.cs"
+            select (file, RepositoryFiles.Read(file));
         var built =
             from file in RepositoryFiles.Files("samples/DatabaseLock", ".cs", ".sql")
             select (file, RepositoryFiles.Read(file));
 
         Assert.NotEmpty(built);
-        Assert.Equal(built.Order(), printed.Order());
+        Assert.Equal(built.Order(), printed.Concat(copied).Order());
     }
 
     [Fact]
