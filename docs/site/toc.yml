@@ -202,6 +202,10 @@ items:
         href: spec/rate-limits.md
       - name: Rules of forwarding
         href: spec/forwarding.md
+      - name: Addresses and blocked protocols
+        href: spec/addresses.md
+      - name: Limits of queues and tables
+        href: spec/limits.md
       - name: Recording format
         href: spec/recording-format.md
       - name: Conformance kit

@@ -42,8 +42,7 @@ public sealed class LimitTests
             .Select(candidate => candidate.GetField(constant, Any))
             .Single(candidate => candidate is not null)!;
         var value = Convert.ToDouble(field.GetRawConstantValue(), CultureInfo.InvariantCulture);
-        var line = RepositoryFiles
-            .Read("docs", "limits.md")
+        var line = (RepositoryFiles.Read("docs", "limits.md") + RepositoryFiles.Read("spec", "limits.md"))
             .Split('\n')
             .Single(candidate => candidate.StartsWith($"| {row}", StringComparison.Ordinal));
 

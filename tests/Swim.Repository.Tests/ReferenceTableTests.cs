@@ -78,10 +78,10 @@ public sealed class ReferenceTableTests
     }
 
     [Fact]
-    public void The_page_on_correctness_has_every_invariant() =>
+    public void The_page_on_verification_has_every_invariant() =>
         AssertSame(
             Core.Checks.invariants<int>().Select(invariant => invariant.Name),
-            Rows("docs/correctness.md", "invariants").SelectMany(row => Find(@"`(\w+)`", row["invariants"]))
+            Rows("spec/verification.md", "invariants").SelectMany(row => Find(@"`(\w+)`", row["invariants"]))
         );
 
     [Fact]

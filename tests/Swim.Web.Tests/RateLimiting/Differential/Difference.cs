@@ -27,13 +27,17 @@ internal static class Difference
     /// <summary>The first cell of each row.</summary>
     public static IReadOnlyList<string> Listed { get; } =
     [
-        .. RepositoryFiles
-            .Section("docs/rate-limits.md", "Differences from Microsoft's limiters")
-            .Split('\n')
-            .Where(line => line.StartsWith('|'))
-            .Skip(2)
-            .Select(row => row.Split('|')[1].Trim()),
+        .. RowsOf("docs/rate-limits.md", "Differences from Microsoft's limiters"),
+        .. RowsOf("spec/rate-limits.md", "Further differences from Microsoft's limiters"),
     ];
 
     public static bool Excuses(string difference) => Listed.Contains(difference);
+
+    private static IEnumerable<string> RowsOf(string page, string heading) =>
+        RepositoryFiles
+            .Section(page, heading)
+            .Split('\n')
+            .Where(line => line.StartsWith('|'))
+            .Skip(2)
+            .Select(row => row.Split('|')[1].Trim());
 }
