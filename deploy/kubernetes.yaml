@@ -36,8 +36,8 @@ spec:
       labels:
         app: peer-list
     spec:
-      # Leaving takes a few packets; the rest of the time is for the work in progress.
-      terminationGracePeriodSeconds: 30
+      # It covers the host's ShutdownTimeout, and five times LeaveTimeout.
+      terminationGracePeriodSeconds: 40
       containers:
         - name: peer-list
           image: peer-list:latest

@@ -52,8 +52,8 @@ spec:
       labels:
         app: web
     spec:
-      # It must cover preStop, DrainTime and the longest request.
-      terminationGracePeriodSeconds: 30
+      # It covers preStop, the host's ShutdownTimeout, and five times LeaveTimeout.
+      terminationGracePeriodSeconds: 45
       # Jobs need a majority, so one node should not have most of the pods.
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname

@@ -8,7 +8,7 @@ internal static class LockFaultsCommand
     private static readonly string Usage = $"""
         usage: Swim.Scenarios lock-faults [--json] [FAULT...]
 
-        Takes the sample DatabaseLock, which docs/locks.md prints, through these faults or all, among two and three instances. Build the sample first.
+        Takes the sample DatabaseLock, which docs/locks.md uses, through these faults or all, among two and three instances. Build the sample first.
         It needs Linux, root, iproute2, nftables, PostgreSQL and faketime. No packet leaves its own network namespace.
         The exit code is 1 if a stale write is accepted, if work pauses for more than {Verdict.MaxPauseSeconds} s, or if holders overlap without an excuse.
         The logs are in artifacts/lock-faults.
