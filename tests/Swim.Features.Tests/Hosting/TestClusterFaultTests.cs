@@ -24,7 +24,10 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
     [Trait("Tier", "Slow")]
     public async Task The_others_see_a_crash_as_the_end_of_a_process_and_get_no_handover()
     {
-        var hosts = await FormAsync(3, swim => AddJob(swim, schedule: null));
+        var hosts = await FormAsync(
+            3,
+            swim => AddJob(swim.Services.AddHealthChecks().AddSwim().Services.AddSwim(), schedule: null)
+        );
         await AdvanceAsync(5);
         var holder = hosts[Assert.Single(_runs).Host];
         var (crashed, other) = (holder.Cluster.Identity, hosts.First(host => host != holder));
