@@ -64,10 +64,12 @@ public sealed class BoundTests
         // It has completed.
         "Extension.cs: ended.GetAwaiter().GetResult()",
         "ReadinessCheck.cs: run",
+        "TestTime.cs: Task.CompletedTask",
         // A background operation holds up neither its extension nor the member.
         "Extension.cs: operation()",
         // No run begins beside one that does not end. That is logged, and the host does not wait for it.
         "JobLock.cs: Handle.DisposeAsync()",
+        "GroupWorkers.cs: work",
         "JobWork.cs: work",
         "ApplicationCode.cs: work()",
         "ApplicationCode.cs: work(scope.ServiceProvider)",

@@ -8,7 +8,7 @@ internal interface ITestHost
     /// <summary>Whether the test has put that member on another side of a split.</summary>
     bool IsSeparatedFrom(IPEndPoint other);
 
-    /// <summary>Whether the member has published its whole offer, and this snapshot of it has the present metadata of all hosts that it can reach.</summary>
+    /// <summary>Whether this snapshot of the member has the present metadata, with the whole offer, of all hosts that it is sure to meet.</summary>
     bool KnowsAllHosts(SwimSnapshot<NodeIdentity> snapshot);
 
     /// <summary>Has the test's clock wait for code of the application, until <see cref="ReleaseClock"/> or for two seconds.</summary>
@@ -16,4 +16,7 @@ internal interface ITestHost
     void HoldClock(object work);
 
     void ReleaseClock(object work);
+
+    /// <summary>Has the test's clock take short steps for two seconds, so that the timers of different members ring in their order.</summary>
+    void SlowClock();
 }

@@ -57,8 +57,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 Context.StopClock
             );
             _parts = new AssembledMember(options, world, create);
-            options.KeyProvider?.KeysChanged += OnKeysChanged;
-            options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
+            FollowProviders(options);
             Stop = Context.Attach(
                 new OwnMember(_parts, _loop.Post, Context.SharedQueue),
                 messenger.Use(_loop.Streams, _loop.Sockets),
@@ -304,6 +303,12 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     }
 
     private void Notice(Finding finding) => _loop.Post(() => Member.Notice(finding));
+
+    private void FollowProviders(SwimNodeOptions options)
+    {
+        options.KeyProvider?.KeysChanged += OnKeysChanged;
+        options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged += OnSeedsChanged);
+    }
 
     private void OnKeysChanged(object? sender, EventArgs e) => _loop.Post(_parts.Keys.ProviderChanged);
 

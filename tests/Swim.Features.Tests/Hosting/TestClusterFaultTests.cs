@@ -36,15 +36,37 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
         await AdvanceAsync(1);
         Assert.Single(_runs);
 
-        // The lease of a silent holder would last for 20 seconds.
-        await AdvanceAsync(9);
+        // The guide gives about four seconds. The lease of a silent holder would last for 20.
+        await AdvanceAsync(3);
         Assert.Equal(2, _runs.Count);
         Assert.Equal(Fate.Ended, other.Services.GetMemberContext("").StateOf(crashed).Fate);
         await _cluster.WaitUntilFormedAsync(Deadline.Token);
         Assert.True(other.Cluster.Snapshot.TryGetMember(crashed, out var record));
         Assert.False(record.IsActive || record.HasLeft);
-        Assert.Equal(HealthStatus.Unhealthy, (await holder.HealthAsync()).Status);
         Assert.DoesNotContain(holder.Log.GetSnapshot(), entry => entry.Level >= LogLevel.Error);
+        Assert.Equal(HealthStatus.Unhealthy, (await holder.HealthAsync()).Status);
+    }
+
+    [Fact]
+    public async Task The_clock_takes_short_steps_only_while_a_free_lease_is_claimed()
+    {
+        List<TimeSpan> steps = [];
+        _cluster = new SwimTestCluster
+        {
+            AdvanceClock = step =>
+            {
+                steps.Add(step);
+                _clock.Advance(step);
+            },
+        };
+        var hosts = await FormAsync(3, swim => AddJob(swim, schedule: null));
+        await AdvanceAsync(5);
+        steps.Clear();
+
+        await _cluster.CrashAsync(hosts[Assert.Single(_runs).Host].Services, Deadline.Token);
+        await AdvanceAsync(10);
+
+        Assert.InRange(steps.Count(step => step.TotalSeconds < 0.1), 30, 80);
     }
 
     [Fact]
@@ -180,7 +202,7 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
         await StartAsync(_ => { });
         await StartAsync(_ => { }, configure: options => options.Keys[0] = SwimKey.Create().Reveal());
 
-        var cancelled = await Assert.ThrowsAsync<OperationCanceledException>(() =>
+        var cancelled = await Assert.ThrowsAsync<TaskCanceledException>(() =>
             _cluster.WaitUntilFormedAsync(new(canceled: true))
         );
         Assert.Equal(TestMember.ClockAdvice, cancelled.Message);
@@ -192,6 +214,33 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
             () => "the log names the clock"
         );
         await Assert.ThrowsAsync<InvalidOperationException>(() => AdvanceAsync(1));
+    }
+
+    [Fact]
+    public async Task A_job_does_not_wait_for_a_host_that_has_another_key()
+    {
+        await StartAsync(_ => { }, configure: options => options.Keys[0] = SwimKey.Create().Reveal());
+        await StartAsync(
+            swim => AddJob(swim, schedule: null),
+            configure: options => options.AloneAfter = TimeSpan.Zero
+        );
+
+        await AdvanceAsync(10);
+
+        Assert.Single(_runs);
+    }
+
+    [Fact]
+    public async Task A_job_does_not_wait_for_a_host_that_was_no_seed()
+    {
+        var apart = await StartAsync(_ => { });
+        await Task.WhenAll(apart.Cluster.LeaveAsync(Deadline.Token), AdvanceAsync(3));
+        await StartAsync(swim => AddJob(swim, schedule: null));
+        await apart.Cluster.RejoinAsync(Deadline.Token);
+
+        await AdvanceAsync(10);
+
+        Assert.Single(_runs);
     }
 
     [Fact]

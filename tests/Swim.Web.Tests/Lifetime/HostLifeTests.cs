@@ -106,9 +106,10 @@ public sealed class HostLifeTests
     [Fact]
     public async Task A_process_that_exits_without_a_stop_delivers_its_last_changes_and_leaves_its_job_running()
     {
-        await using var exiting = await new FullService().StartedAsync();
+        var cluster = new SwimTestCluster();
+        await using var exiting = await new FullService(null, Isolate).StartedAsync();
         await Deadline.UntilAsync(() => exiting.Runs.Count == 1, () => "it runs the job");
-        await using var staying = await new FullService(exiting).StartedAsync();
+        await using var staying = await new FullService(null, Isolate).StartedAsync();
         await using var witness = await Witness.OfAsync(staying);
         await Deadline.UntilAsync(
             () => KnowsAllOf(exiting, staying),
@@ -118,11 +119,13 @@ public sealed class HostLifeTests
 
         var key = await ChangeAllAsync(exiting);
         await Task.Run(() => service.FinishAtExit(null, EventArgs.Empty), Deadline.Token).Within("it exits");
-        service.Running!.IsCutOff = true;
+        cluster.Split([exiting.Services]);
 
         await witness.SeesAllAsync(key);
         Assert.Single(exiting.Runs);
-        service.Running.IsCutOff = false;
+        cluster.Heal();
+
+        void Isolate(ISwimBuilder swim) => swim.Services.IsolateSwim(cluster);
     }
 
     [Theory]

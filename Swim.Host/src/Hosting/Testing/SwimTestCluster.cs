@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Host;
@@ -15,13 +16,14 @@ public sealed class SwimTestCluster
     /// The function that moves the test's fake clock forward, such as <c>Advance</c> of a <c>FakeTimeProvider</c>. Register that clock as the
     /// <see cref="TimeProvider"/> of each host. The default is null, for hosts that use the real time.
     /// </summary>
+    [JsonConverter(typeof(SwimCallbackJsonConverter<Action<TimeSpan>>))]
     public Action<TimeSpan>? AdvanceClock
     {
         get;
         init => (field, Time) = (value, value is null ? null : new TestTime(Members, value));
     }
 
-    internal TestMembers Members { get; } = new();
+    internal TestClusterMembers Members { get; } = new();
 
     /// <summary>Null without a fake clock.</summary>
     internal TestTime? Time { get; private init; }
@@ -44,9 +46,11 @@ public sealed class SwimTestCluster
             await WaitUntilAsync(HaveJoined, cancellationToken).ConfigureAwait(false);
             await joins.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (OperationCanceledException error) when (Members.Running.Exists(one => one.HasUnknownClock))
+        catch (OperationCanceledException error) when (Members.Running.Exists(one => one.HasStoppedClock))
         {
-            throw new OperationCanceledException(TestMember.ClockAdvice, error, error.CancellationToken);
+            throw error is TaskCanceledException
+                ? new TaskCanceledException(TestMember.ClockAdvice, error, error.CancellationToken)
+                : new OperationCanceledException(TestMember.ClockAdvice, error, error.CancellationToken);
         }
 
         // The real time passes by itself.
@@ -130,11 +134,18 @@ public sealed class SwimTestCluster
 
     private async Task WaitUntilAsync(Func<bool> holds, CancellationToken cancellationToken)
     {
+        using var timer = new PeriodicTimer(CheckPeriod);
+
         while (!holds())
         {
-            await (
-                Time?.PassAsync(Time.Step, cancellationToken) ?? Task.Delay(CheckPeriod, cancellationToken)
-            ).ConfigureAwait(false);
+            if (Time is null)
+            {
+                await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
+                await Time.PassAsync(Time.Step, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Swim.Host;
 /// <param name="name">The name that was given to <c>AddSwim</c>.</param>
 /// <param name="crash">Ends the member as a crash would.</param>
 internal sealed class TestMember(
-    TestMembers all,
+    TestClusterMembers all,
     TestTime? time,
     string name,
     Func<CancellationToken, Task> crash
@@ -23,14 +23,19 @@ internal sealed class TestMember(
     /// <summary>Null until it has started.</summary>
     public SwimNode? Node { get; set; }
 
-    /// <summary>Whether it has a clock other than the system's, which the test cluster cannot advance.</summary>
-    public bool HasUnknownClock => time is null && Node!.Options.TimeProvider != TimeProvider.System;
+    /// <summary>Whether its clock stood still while it started, and the test cluster cannot advance that clock.</summary>
+    public bool HasStoppedClock { get; private set; }
+
+    /// <summary>The members that were its seeds, and that its options let it meet.</summary>
+    public TestMember[] Seeds { get; set; } = [];
 
     public SwimNode Start(SwimNodeOptions options, NodeStarter start)
     {
+        var before = options.TimeProvider.GetTimestamp();
         var node = all.Start(this, options, start);
+        HasStoppedClock = time is null && options.TimeProvider.GetTimestamp() == before;
 
-        if (HasUnknownClock)
+        if (HasStoppedClock)
         {
             Log.DoubtfulSetting(node.Logger, ClockAdvice);
         }
@@ -42,10 +47,13 @@ internal sealed class TestMember(
 
     public bool IsSeparatedFrom(IPEndPoint other) => all.AreSeparated(Node?.LocalEndPoint, other);
 
+    /// <summary>With a clock that stands still, a member that has begun to wait would never look again.</summary>
     public bool KnowsAllHosts(SwimSnapshot<NodeIdentity> snapshot) =>
-        Node is { HasPublishedOffer: true } && all.AreKnownIn(snapshot, this);
+        Node is not null && (HasStoppedClock || all.KnowsAllThatItMeets(this, snapshot));
 
     public void HoldClock(object work) => time?.Pending.Begin(work);
 
     public void ReleaseClock(object work) => time?.Pending.End(work);
+
+    public void SlowClock() => time?.Slow();
 }

@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>Advances the fake clock of a test in steps, and lets the members finish each step.</summary>
 /// <param name="members">The members that use the clock.</param>
 /// <param name="advance">Moves the clock, and rings the timers that become due.</param>
-internal sealed class TestTime(TestMembers members, Action<TimeSpan> advance)
+internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> advance)
 {
     // Most steps end within so many looks. A longer wait sleeps, so that it leaves the processors to the members.
     private const int QuickLooks = 200;
@@ -11,13 +11,24 @@ internal sealed class TestTime(TestMembers members, Action<TimeSpan> advance)
     // Heartbeats and the renewals of leases have periods of a second.
     private static readonly TimeSpan LongestStep = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan ShortStep = TimeSpan.FromMilliseconds(62.5);
+    private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(2);
+
+    private long _slowTicks;
+
     public PendingWork Pending { get; } = new();
 
     /// <summary>A member takes a timer that is later than its <c>ProbeRtt</c> for a sign that its process runs late (R14.4).</summary>
     public TimeSpan Step =>
-        members.Nodes.Select(node => node.Options.Config.ProbeRtt).Append(LongestStep).Min();
+        members
+            .Nodes.Select(node => node.Options.Config.ProbeRtt)
+            .Append(Volatile.Read(ref _slowTicks) > 0 ? ShortStep : LongestStep)
+            .Min();
 
     private bool IsIdle => Pending.IsDone && members.Nodes.All(node => node.TestControls!.IsIdle);
+
+    /// <inheritdoc cref="ITestHost.SlowClock"/>
+    public void Slow() => Volatile.Write(ref _slowTicks, SlowTime.Ticks);
 
     /// <exception cref="InvalidOperationException">A member has another clock.</exception>
     public async Task PassAsync(TimeSpan time, CancellationToken cancellationToken)
@@ -37,6 +48,7 @@ internal sealed class TestTime(TestMembers members, Action<TimeSpan> advance)
     {
         var clocks = members.Nodes.Select(node => node.Options.TimeProvider).Distinct().ToList();
         var before = clocks.ConvertAll(clock => clock.GetTimestamp());
+        Interlocked.Add(ref _slowTicks, -step.Ticks);
         advance(step);
 
         if (

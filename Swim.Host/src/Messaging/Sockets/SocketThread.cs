@@ -96,7 +96,11 @@ internal sealed class SocketThread : ISerialQueue
         lock (_served)
         {
             // The sockets come first, because the thread runs before it takes what they have.
-            return !_served.Any(one => one.Value.WantsToWrite || one.Key.Poll(0, SelectMode.SelectRead))
+            return !_served.Any(one =>
+                    one.Value.WantsToWrite
+                    || one.Key.Poll(0, SelectMode.SelectRead)
+                    || one.Key.Poll(0, SelectMode.SelectError)
+                )
                 && _activity != Activity.Running
                 && !HasWork;
         }

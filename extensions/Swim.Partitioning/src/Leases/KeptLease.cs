@@ -79,6 +79,12 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
         _state = outcome.State;
         var isSame = outcome.Summary.Equals(_summary);
 
+        // R22.4: members claim a free lease one after the other, which a fake clock with long steps would not show.
+        if (before.Pace.FreeSince is null && _state.Pace.FreeSince is not null)
+        {
+            members.TestHost?.SlowClock();
+        }
+
         if (_state.Role.IsHolding && !before.Role.IsHolding)
         {
             Succession = Successions.After(before, _candidates);

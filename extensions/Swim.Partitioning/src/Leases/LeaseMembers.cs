@@ -67,6 +67,8 @@ internal sealed class LeaseMembers
 
     public InstanceCensus Census { get; }
 
+    public ITestHost? TestHost => _member.TestHost;
+
     /// <summary>
     /// A test host has a short <c>SettleTime</c>, which a busy machine can outlast. But its test cluster knows which other hosts run. So it begins no lease
     /// until it knows the jobs of them all, and of two hosts that begin one, the later always knows of the earlier.

@@ -4,7 +4,7 @@ using System.Net;
 namespace Swim.Host;
 
 /// <summary>The members of a test cluster, and the sides of its split. Members read both without a lock, on their own threads.</summary>
-internal sealed class TestMembers
+internal sealed class TestClusterMembers
 {
     private readonly Lock _lock = new();
 
@@ -25,9 +25,9 @@ internal sealed class TestMembers
     /// <summary>Whether each running member knows exactly those on its side, with their present metadata.</summary>
     public bool IsFormed =>
         Running.TrueForAll(member =>
-            member.Node!.Snapshot is var snapshot
-            && snapshot.Members.Count == PeersOf(member).Count
-            && member.KnowsAllHosts(snapshot)
+            (member.Node!.Snapshot, PeersOf(member)) is var (snapshot, peers)
+            && snapshot.Members.Count == peers.Count
+            && peers.TrueForAll(peer => Knows(snapshot, peer.Node!))
         );
 
     /// <summary>The key of the members that were added under this name.</summary>
@@ -45,13 +45,13 @@ internal sealed class TestMembers
     {
         lock (_lock)
         {
-            var others = NodesOf(member.Name, options.ClusterName);
+            var others = RunningOf(member.Name, options.ClusterName);
             var own = options with
             {
                 Seeds =
                 [
                     .. options.Seeds,
-                    .. others.Select(other => SeedAddress.Parse($"{other.LocalEndPoint}")),
+                    .. others.Select(other => SeedAddress.Parse($"{other.Node!.LocalEndPoint}")),
                 ],
                 Name = options.Name is { } wanted ? FreeName(wanted, others) : null,
             };
@@ -59,6 +59,7 @@ internal sealed class TestMembers
 
             // The system may have given it the port of a member that has ended.
             _sides = _sides.Remove(node.LocalEndPoint);
+            member.Seeds = [.. others.Where(other => CanMeet(member.Name, node, other.Node!))];
             member.Node = node;
             _started = _started.RemoveAll(one => one.Node!.Completion.IsCompleted).Add(member);
             return node;
@@ -89,19 +90,28 @@ internal sealed class TestMembers
         _sides is { IsEmpty: false } sides
         && (one is null ? 0 : sides.GetValueOrDefault(one)) != sides.GetValueOrDefault(other);
 
-    /// <summary>Whether this snapshot of a member has all running members on its side, with their present metadata.</summary>
-    public bool AreKnownIn(SwimSnapshot<NodeIdentity> snapshot, TestMember member) =>
-        PeersOf(member).TrueForAll(other => Knows(snapshot, other.Snapshot));
+    /// <summary>Whether this snapshot of a member has the present metadata of each running member that it is sure to meet.</summary>
+    public bool KnowsAllThatItMeets(TestMember member, SwimSnapshot<NodeIdentity> snapshot) =>
+        PeersOf(member)
+            .Where(peer => member.Seeds.Contains(peer) || peer.Seeds.Contains(member))
+            .All(peer => Knows(snapshot, peer.Node!));
 
     /// <summary>All test hosts read the same settings and run on one machine, so they would have the same name.</summary>
-    private static string FreeName(string wanted, List<SwimNode> others) =>
+    private static string FreeName(string wanted, List<TestMember> others) =>
         Enumerable
             .Range(1, others.Count + 1)
             .Select(number => number == 1 ? wanted : $"{wanted}-{number}")
-            .First(name => !others.Exists(other => other.Options.Name == name));
+            .First(name => !others.Exists(other => other.Node!.Options.Name == name));
 
-    private static bool Knows(SwimSnapshot<NodeIdentity> observer, SwimSnapshot<NodeIdentity> other)
+    private static bool Knows(SwimSnapshot<NodeIdentity> observer, SwimNode peer)
     {
+        // The offer comes first, because the snapshot must be one that has it.
+        if (!peer.HasPublishedOffer)
+        {
+            return false;
+        }
+
+        var other = peer.Snapshot;
         other.TryGetMetadata(other.Identity, out var published);
         observer.TryGetMetadata(other.Identity, out var received);
         return observer.TryGetMember(other.Identity, out var record)
@@ -109,14 +119,18 @@ internal sealed class TestMembers
             && published.Span.SequenceEqual(received.Span);
     }
 
-    private List<SwimNode> NodesOf(string name, string clusterName) =>
-        [
-            .. from member in Running
-            where member.Name == name && member.Node!.Options.ClusterName == clusterName
-            select member.Node!,
-        ];
+    /// <summary>A test may change the isolation in order to keep its hosts apart.</summary>
+    private bool CanMeet(string name, params SwimNode[] nodes) =>
+        nodes.All(node =>
+            node.Options
+                is { Streams: true, Config.Syncs: true, AllowedNetworks.Count: 0, Keys: [var key, ..] }
+            && key.Id == KeyOf(name).Id
+        );
 
-    private List<SwimNode> PeersOf(TestMember member) =>
-        NodesOf(member.Name, member.Node!.Options.ClusterName)
-            .FindAll(other => other != member.Node && !member.IsSeparatedFrom(other.LocalEndPoint));
+    private List<TestMember> RunningOf(string name, string clusterName) =>
+        Running.FindAll(member => member.Name == name && member.Node!.Options.ClusterName == clusterName);
+
+    private List<TestMember> PeersOf(TestMember member) =>
+        RunningOf(member.Name, member.Node!.Options.ClusterName)
+            .FindAll(other => other != member && !member.IsSeparatedFrom(other.Node!.LocalEndPoint));
 }
