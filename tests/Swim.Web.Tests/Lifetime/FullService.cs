@@ -64,6 +64,9 @@ internal sealed class FullService : TestWebHost
         where entry.Id.Name != "DoesNotEnd"
         select entry.Message;
 
+    public static FullService In(SwimTestCluster cluster) =>
+        new(null, swim => swim.Services.IsolateSwim(cluster));
+
     public ValueTask<string> GetAsync(string key, string loaded) =>
         Cache.GetOrCreateAsync(key, _ => ValueTask.FromResult(loaded), cancellationToken: Deadline.Token);
 

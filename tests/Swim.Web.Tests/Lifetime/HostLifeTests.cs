@@ -107,9 +107,9 @@ public sealed class HostLifeTests
     public async Task A_process_that_exits_without_a_stop_delivers_its_last_changes_and_leaves_its_job_running()
     {
         var cluster = new SwimTestCluster();
-        await using var exiting = await new FullService(null, Isolate).StartedAsync();
+        await using var exiting = await FullService.In(cluster).StartedAsync();
         await Deadline.UntilAsync(() => exiting.Runs.Count == 1, () => "it runs the job");
-        await using var staying = await new FullService(null, Isolate).StartedAsync();
+        await using var staying = await FullService.In(cluster).StartedAsync();
         await using var witness = await Witness.OfAsync(staying);
         await Deadline.UntilAsync(
             () => KnowsAllOf(exiting, staying),
@@ -124,8 +124,6 @@ public sealed class HostLifeTests
         await witness.SeesAllAsync(key);
         Assert.Single(exiting.Runs);
         cluster.Heal();
-
-        void Isolate(ISwimBuilder swim) => swim.Services.IsolateSwim(cluster);
     }
 
     [Theory]
