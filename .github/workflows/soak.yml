@@ -55,28 +55,9 @@ jobs:
       - run: .ci/soak models
 
   stages:
-    name: .ci/run --nightly
-    runs-on: ubuntu-latest
-    timeout-minutes: 120
-    # The script expects root on Debian 12, and Node.js. It needs the privileges to create network namespaces.
-    container:
-      image: node:22-bookworm
-      options: --init --privileged
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # The version of the packages and the sample of mutants come from the history.
-          persist-credentials: false
-      - name: Let git use the checkout, which belongs to the runner's user
-        run: git config --global --add safe.directory '*'
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 21
-      - run: .ci/run --nightly
+    uses: ./.github/workflows/stages.yml
+    with:
+      arguments: --nightly
 
   audit:
     name: Audit the packages

@@ -107,35 +107,24 @@ jobs:
         env:
           SWIM_SQL_SERVER: Server=127.0.0.1,1433;User ID=sa;Password=Only-for-tests-1;TrustServerCertificate=true
 
-  all-checks:
-    name: .ci/run
-    runs-on: ubuntu-latest
-    timeout-minutes: 240
-    # The script expects root on Debian 12, and Node.js. It needs the privileges to create network namespaces.
-    container:
-      image: node:22-bookworm
-      options: --init --privileged
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # .ci/lint finds the new files in the history.
-          persist-credentials: false
-      - name: Let git use the checkout, which belongs to the runner's user
-        run: git config --global --add safe.directory '*'
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
-          micromamba-binary-path: /usr/local/bin/micromamba
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 21
-      - name: Get TLC, with which .ci/run checks the quick models and the traces, or fail
-        run: tla/check --find-tlc
-      - name: Run TLC directly, as the README does
-        working-directory: tla/membership
-        run: java -jar "$(../check --find-tlc)" SwimRefutable.tla
-      - run: .ci/run ${{ inputs.full && '--full' || '' }}
+  usual-stages:
+    if: ${{ !inputs.full }}
+    uses: ./.github/workflows/stages.yml
+
+  # Together these stages take longer than one job may. WorkflowTests checks that none is missing.
+  all-stages:
+    if: ${{ inputs.full }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stages:
+          - format lint quick build long traces demo libraries
+          - models
+          - build mutants trace-mutants
+          - build units net11 pack packages site guides
+          - build job-faults crashes lock-faults search
+          - fleet
+          - build peers kubernetes one-address oldest-sdk platforms release
+    uses: ./.github/workflows/stages.yml
+    with:
+      arguments: --full ${{ matrix.stages }}

@@ -1,0 +1,22 @@
+namespace Swim.Repository.Tests;
+
+/// <summary>The workflows run what <c>.ci/run</c> has.</summary>
+public sealed class WorkflowTests
+{
+    [Fact]
+    public void The_jobs_before_a_release_run_every_stage()
+    {
+        var stages =
+            from list in Regex.Matches(RepositoryFiles.Read(".ci", "run"), @"(?m)^\w+_stages=\((.*)\)$")
+            from stage in list.Groups[1].Value.Split(' ')
+            select stage;
+        var jobs = RepositoryFiles.Read(".github", "workflows", "test.yml").Split("        stages:\n")[1];
+        var run =
+            from job in Regex.Matches(jobs, "(?m)^ +- (.*)$")
+            from stage in job.Groups[1].Value.Split(' ')
+            select stage;
+
+        Assert.Contains("release", stages);
+        Assert.Equal(stages.Order(), run.Distinct().Order());
+    }
+}
