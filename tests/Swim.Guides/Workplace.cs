@@ -27,8 +27,8 @@ internal sealed class Workplace : IDisposable
             ["NUGET_PACKAGES"] = Path.Combine(_root, "nuget"),
             // This saves downloads. But `dotnet pack` does not look there for the release that it compares the API with.
             ["NUGET_FALLBACK_PACKAGES"] = _options.Packages is null ? "" : UsersPackages,
-            // ASP.NET Core keeps its default keys there, and Swim would warn of those of other applications.
-            ["LOCALAPPDATA"] = Path.Combine(_root, "data"),
+            // ASP.NET Core keeps its default keys there, and Swim would warn of those of other applications and pages.
+            ["LOCALAPPDATA"] = Path.Combine(_root, "data", $"{Guid.NewGuid():N}"),
             ["NuGetAudit"] = "false",
             ["DOTNET_NOLOGO"] = "1",
             ["DOTNET_CLI_UI_LANGUAGE"] = "en",
