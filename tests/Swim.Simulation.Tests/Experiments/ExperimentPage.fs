@@ -6,7 +6,8 @@ open Expecto
 open Swim.Simulation
 open Swim.TestKit
 
-let private page = lazy File.ReadAllLines(RepositoryFiles.PathOf("measurements", "experiments.md"))
+let private page =
+    lazy File.ReadAllLines(RepositoryFiles.PathOf("measurements", "experiments.md"))
 
 /// The cells of a row of the page: of the table under the heading `title`, the row that begins with `first`.
 let private committed (title: string) (first: string) : string list =
@@ -52,10 +53,12 @@ let tests =
         testList
         "measurements/experiments.md"
         [
-            testCase "measurements/experiments.md has the rows of the SWIM paper for 8 members that the code gives"
+            testCase
+                "measurements/experiments.md has the rows of the SWIM paper for 8 members that the code gives"
             <| agrees "swim-paper" 1_000_000 (fun case -> case.Key.Contains "/n8/") (fun _ -> [ "8" ])
 
-            testCase "measurements/experiments.md has the row of Lifeguard for one paused member that the code gives"
+            testCase
+                "measurements/experiments.md has the row of Lifeguard for one paused member that the code gives"
             <| agrees
                 "lifeguard"
                 LifeguardFraction
@@ -76,7 +79,8 @@ let tests =
                 for case, outcome in finished do
                     Expect.equal outcome.FalsePositives.AboutHealthy 0L case.Key
 
-            testCase "measurements/experiments.md has the rows of one member that joins 15 others that the code gives"
+            testCase
+                "measurements/experiments.md has the rows of one member that joins 15 others that the code gives"
             <| agrees
                 "completeness"
                 1_000_000
