@@ -14,7 +14,7 @@ let private faultOf text =
 let private faulty =
     [
         "node 5",
-        "line 3: no line begins with 'node'; type one of nodes, config, begin, network, length, or at 10s crash 3"
+        "line 3: no line begins with 'node'; type one of nodes, config, begin, network, length, fast-crash-detection, or at 10s crash 3"
         "crash 3", "line 3: the time is missing; type at 10s crash 3"
         "nodes 6", "line 3: 'nodes' is already in line 1; leave one of them out"
         "begin later",
