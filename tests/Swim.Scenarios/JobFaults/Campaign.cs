@@ -6,8 +6,13 @@ namespace Swim.Scenarios.JobFaults;
 /// Runs clusters side by side. Each takes the next fault for its setup when it has recovered from the last, which
 /// saves starts, and lets a fault meet what earlier ones have left behind.
 /// </summary>
-internal sealed class Campaign(Options options)
+internal sealed class Campaign(Options options) : IDisposable
 {
+    // A new process compiles for seconds. If dozens do that on two cores, each is paused for longer than SettleTime while it starts, which
+    // breaks premise 3 of docs/guarantees.md.
+    private const int StartingProcesses = 12;
+
+    private readonly ProcessBudget _starts = new(Math.Max(StartingProcesses, options.Sizes.Max()));
     private readonly ConcurrentQueue<Trial> _trials = new();
     private readonly double _start = Entry.Now;
     private int _clusters;
@@ -48,6 +53,8 @@ internal sealed class Campaign(Options options)
         return [.. _trials];
     }
 
+    public void Dispose() => _starts.Dispose();
+
     private static string Describe(Trial trial) =>
         (
             trial.LostQuorum
@@ -84,7 +91,8 @@ internal sealed class Campaign(Options options)
                 logs
             );
             await cluster.Network.BuildAsync(setup.Size + 1);
-            var isSound = await TryAsync(cluster, null);
+            var isSound = false;
+            await _starts.RunAsync(setup.Size, async () => isSound = await TryAsync(cluster, null));
 
             if (!isSound)
             {

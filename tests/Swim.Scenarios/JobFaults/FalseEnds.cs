@@ -16,8 +16,6 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
 
     private Network Network => scene.Cluster.Network;
 
-    private Expectation IsCutOff => atHolder ? scene.HolderIsCutOff : Expectation.Undisturbed;
-
     /// <summary>Each of these faults once at the holder, and once at another member.</summary>
     public static IEnumerable<Fault> Faults =>
         from atHolder in new[] { true, false }
@@ -66,10 +64,11 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
             IsFatalTo: setup => fault.Name == ProxiedKill && setup.DependsOnHolder
         );
 
+    /// <summary>The holder keeps its lease, because its renewals continue in datagrams (R20.14).</summary>
     private async Task<Expectation> ResetAsync()
     {
         await scene.HoldAsync(Network.RejectAsync(_victim));
-        return IsCutOff;
+        return Expectation.Undisturbed;
     }
 
     private async Task<Expectation> ResetThenSplitAsync()
@@ -78,7 +77,7 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
         await Task.Delay(NoticeTime);
         int[] rest = [.. scene.Others.Append(scene.Holder).Where(machine => machine != _victim)];
         await scene.HoldAsync(Network.SplitAsync([_victim], rest));
-        return IsCutOff;
+        return atHolder ? scene.HolderIsCutOff : Expectation.Undisturbed;
     }
 
     private async Task<Expectation> RejectAsync()
@@ -95,7 +94,7 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
         await scene.Cluster.WaitForHoldersAsync(30);
         await Network.HealAsync();
         await KillAsync(second);
-        return IsCutOff;
+        return Expectation.Undisturbed;
     }
 
     private async Task<Expectation> KillBehindProxyAsync()

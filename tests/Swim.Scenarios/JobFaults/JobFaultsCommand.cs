@@ -17,7 +17,8 @@ internal static class JobFaultsCommand
 
     private static async Task<int> CheckAsync(Options options)
     {
-        var trials = await new Campaign(options).RunAsync();
+        using var campaign = new Campaign(options);
+        var trials = await campaign.RunAsync();
         Report.Print(trials, options.Json);
         return trials.Any(trial => trial.Violations.Count > 0) ? 1 : 0;
     }
