@@ -44,9 +44,10 @@ internal sealed record Expectation(
         : setup.IsStrict ? NoTakeover
         : PartitionTimesOut;
 
-    /// <summary>All members but one end without any sign. A witness shows them as running for ten more seconds.</summary>
+    /// <summary>
+    /// All members but one end without any sign. <c>MaxPartitionTime</c> may then count from the survivor's first poll (R22.5), so the bound is
+    /// that of docs/guarantees.md.
+    /// </summary>
     public static Expectation LastSurvivor(Setup setup) =>
-        setup.Size == 2 ? SilentEnd(setup)
-        : setup.HasWitness ? PartitionTimesOut with { MaxGap = PartitionTimesOut.MaxGap + 10 }
-        : PartitionTimesOut;
+        setup.Size == 2 ? SilentEnd(setup) : PartitionTimesOut with { MaxGap = 150 };
 }

@@ -21,7 +21,7 @@ internal sealed record Options
               --witness    off, on or both; the witness is a SQLite file that no fault cuts off (off)
               --seconds    length of the faults that last over 8 s, from 6 to 90 (as below)
               --rounds     how often each size, mode and witness has each fault (1)
-              --processes  how many members run side by side, with at least a cluster of each size (44)
+              --processes  how many members run side by side, with at least a cluster of each size (11 a core)
               --logs       keeps the histories there (a temporary folder, kept after a violation)
               --json       prints each trial as JSON in place of the table
 
@@ -50,7 +50,8 @@ internal sealed record Options
 
     public int Rounds { get; private init; } = 1;
 
-    public int Processes { get; private init; } = 44;
+    /// <summary>With twice as many, the members run late, so that the times measure the machine.</summary>
+    public int Processes { get; private init; } = 11 * Environment.ProcessorCount;
 
     public string? Logs { get; private init; }
 
