@@ -8,8 +8,8 @@ internal sealed class Course(Options options, CancellationToken stop)
 {
     private const string FirstGuide = "getting-started.md";
 
-    // A guide spends about half of its time waiting for members.
-    private const int GuidesAtOnce = 3;
+    // A build takes two cores. Beside it, the members of another guide would warn that they run late, which fails that guide.
+    private static readonly int GuidesAtOnce = Math.Max(1, Environment.ProcessorCount / 2);
 
     private int _failures;
 
