@@ -130,16 +130,20 @@ internal sealed partial class GuideParser
 
         foreach (var command in lines.Where(command => command.Length > 0))
         {
-            steps.Add(
-                LastingCommand().IsMatch(command)
-                    ? new StartTerminal(line, command, isInClone)
-                    : new RunCommand(line, command, null, isInClone)
-            );
-        }
+            if (!LastingCommand().IsMatch(command))
+            {
+                steps.Add(new RunCommand(line, command, null, isInClone));
+                continue;
+            }
 
-        if (doMeet && steps.FindLastIndex(step => step is StartTerminal) is >= 0 and var last)
-        {
-            steps.Insert(last + 1, new AwaitCluster(line));
+            steps.Add(new StartTerminal(line, command, isInClone));
+
+            // A reader needs a moment to change terminals. The first join compiles for 0.3 s on the protocol thread, so on two cores a
+            // member would warn that it runs late if the next `dotnet run` began in the same instant.
+            if (doMeet)
+            {
+                steps.Add(new AwaitCluster(line));
+            }
         }
 
         return steps;
