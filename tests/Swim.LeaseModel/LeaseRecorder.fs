@@ -277,20 +277,34 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
 /// Saves what recorders have written.
 module internal LeaseTraces =
 
-    /// Writes the traces of one run into one file, if the variable SWIM_TRACES names a folder for it. They must have the same times.
-    let save (name: string) (traces: string seq seq) : unit =
+    /// TLC reads a file as one module, and needs 6 GB for 14,000 lines.
+    [<Literal>]
+    let private LinesOfAFile = 2000
+
+    /// Joins the traces in their order. A file ends with the trace that fills it, because a trace cannot begin in its middle.
+    let private filesOf (traces: string seq seq) : ResizeArray<ResizeArray<string>> =
         let start =
             record [ "op", Text "Start"; "at", Text "lease"; "argument", Number 0L; "after", record [] ]
 
-        let lines =
-            traces
-            |> Seq.filter (Seq.isEmpty >> not)
-            |> Seq.mapi (fun index lines -> if index = 0 then lines else Seq.updateAt 0 (toJson start) lines)
-            |> Seq.concat
+        let files = ResizeArray<ResizeArray<string>>()
 
+        for lines in traces |> Seq.filter (Seq.isEmpty >> not) do
+            match Seq.tryLast files with
+            | Some file when file.Count < LinesOfAFile -> file.AddRange(Seq.updateAt 0 (toJson start) lines)
+            | _ -> files.Add(ResizeArray lines)
+
+        files
+
+    /// Writes the traces of one run into numbered files, if the variable SWIM_TRACES names a folder for them. They must have the same times.
+    let save (name: string) (traces: string seq seq) : unit =
         match Environment.GetEnvironmentVariable "SWIM_TRACES" with
         | null
         | "" -> ()
         | place ->
             let folder = Directory.CreateDirectory(Path.Combine(place, "lease"))
-            File.WriteAllLines(Path.Combine(folder.FullName, $"%s{name}.trace.jsonl"), lines)
+
+            for index, lines in Seq.indexed (filesOf traces) do
+                File.WriteAllLines(
+                    Path.Combine(folder.FullName, $"%s{name}-%d{index + 1}.trace.jsonl"),
+                    lines
+                )

@@ -131,25 +131,10 @@ internal sealed class Cluster(string name, Setup setup, string logs) : ProcessCl
     {
         await Task.WhenAll(Members.Select(member => member.EndAsync(Signal.Kill)));
         await base.DisposeAsync();
-        SaveTraces();
+        LeaseTraces.save($"processes-{name}", Started.SelectMany(member => member.Traces));
         Network.Dispose();
         Witness?.Dispose();
         History.Dispose();
-    }
-
-    /// <summary>TLC reads a file as one module, and needs 6 GB for 14,000 lines. So the members' traces are spread over several files.</summary>
-    private void SaveTraces()
-    {
-        const int LinesOfAFile = 2000;
-        var lines = 0;
-        var parts = Started
-            .SelectMany(member => member.Traces)
-            .ToLookup(trace => (lines += trace.Count()) / LinesOfAFile);
-
-        foreach (var part in parts)
-        {
-            LeaseTraces.save($"processes-{name}-{part.Key}", part);
-        }
     }
 
     private bool SeeEachOther() =>
