@@ -6,13 +6,12 @@ namespace Swim.Scenarios.JobFaults;
 /// Runs clusters side by side. Each takes the next fault for its setup when it has recovered from the last, which
 /// saves starts, and lets a fault meet what earlier ones have left behind.
 /// </summary>
-internal sealed class Campaign(Options options) : IDisposable
+internal sealed class Campaign(Options options)
 {
     // A new process compiles for seconds. If dozens do that on two cores, each is paused for longer than SettleTime while it starts, which
     // breaks premise 3 of docs/guarantees.md.
     private const int StartingProcesses = 12;
 
-    private readonly ProcessBudget _starts = new(Math.Max(StartingProcesses, options.Sizes.Max()));
     private readonly ConcurrentQueue<Trial> _trials = new();
     private readonly double _start = Entry.Now;
     private int _clusters;
@@ -37,12 +36,16 @@ internal sealed class Campaign(Options options) : IDisposable
             : Directory.CreateDirectory(options.Logs);
         var lanes = Math.Max(1, options.Processes / queues.Keys.Sum(setup => setup.Size));
         using var budget = new ProcessBudget(Math.Max(options.Processes, options.Sizes.Sum()));
+        using var starts = new ProcessBudget(Math.Max(StartingProcesses, options.Sizes.Max()));
         Console.Error.WriteLine($"{_waiting} faults to go. The histories are in {logs.FullName}.");
 
         await Task.WhenAll(
             from queue in queues
             from lane in Enumerable.Range(0, lanes)
-            select budget.RunAsync(queue.Key.Size, () => RunLaneAsync(queue.Key, queue.Value, logs.FullName))
+            select budget.RunAsync(
+                queue.Key.Size,
+                () => RunLaneAsync(queue.Key, queue.Value, starts, logs.FullName)
+            )
         );
 
         if (options.Logs is null && _trials.All(trial => trial.Violations.Count == 0))
@@ -52,8 +55,6 @@ internal sealed class Campaign(Options options) : IDisposable
 
         return [.. _trials];
     }
-
-    public void Dispose() => _starts.Dispose();
 
     private static string Describe(Trial trial) =>
         (
@@ -81,7 +82,12 @@ internal sealed class Campaign(Options options) : IDisposable
     }
 
     // A cluster is replaced after a violation or the loss of its quorum, so that it cannot spoil the next trial.
-    private async Task RunLaneAsync(Setup setup, ConcurrentQueue<Fault> faults, string logs)
+    private async Task RunLaneAsync(
+        Setup setup,
+        ConcurrentQueue<Fault> faults,
+        ProcessBudget starts,
+        string logs
+    )
     {
         while (faults.TryDequeue(out var fault))
         {
@@ -92,7 +98,7 @@ internal sealed class Campaign(Options options) : IDisposable
             );
             await cluster.Network.BuildAsync(setup.Size + 1);
             var isSound = false;
-            await _starts.RunAsync(setup.Size, async () => isSound = await TryAsync(cluster, null));
+            await starts.RunAsync(setup.Size, async () => isSound = await TryAsync(cluster, null));
 
             if (!isSound)
             {

@@ -45,9 +45,14 @@ internal sealed record Expectation(
         : PartitionTimesOut;
 
     /// <summary>
-    /// All members but one end without any sign. <c>MaxPartitionTime</c> may then count from the survivor's first poll (R22.5), so the bound is
-    /// that of docs/guarantees.md.
+    /// All members but one end without any sign. <c>MaxPartitionTime</c> may then count from the survivor's first poll (R22.5), which comes
+    /// later in a large cluster. There the bound is that of docs/guarantees.md.
     /// </summary>
     public static Expectation LastSurvivor(Setup setup) =>
-        setup.Size == 2 ? SilentEnd(setup) : PartitionTimesOut with { MaxGap = 150 };
+        setup.Size switch
+        {
+            2 => SilentEnd(setup),
+            <= 5 => PartitionTimesOut,
+            _ => PartitionTimesOut with { MaxGap = 150 },
+        };
 }

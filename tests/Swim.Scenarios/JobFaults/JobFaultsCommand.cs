@@ -17,8 +17,7 @@ internal static class JobFaultsCommand
 
     private static async Task<int> CheckAsync(Options options)
     {
-        using var campaign = new Campaign(options);
-        var trials = await campaign.RunAsync();
+        var trials = await new Campaign(options).RunAsync();
         Report.Print(trials, options.Json);
         return trials.Any(trial => trial.Violations.Count > 0) ? 1 : 0;
     }
