@@ -83,6 +83,12 @@ type Run(words: string, ?token: string, ?shell: string) =
             start.FileName <- "/bin/sh"
             start.Arguments <- $"-c \"{escaped}\" sh \"{program}\" {start.Arguments}"
 
+        match List.ofArray Swim.TestKit.AgentProcess.DefaultSignals.Value with
+        | [] -> ()
+        | launcher :: options ->
+            start.Arguments <- String.concat " " (options @ [ quote start.FileName; start.Arguments ])
+            start.FileName <- launcher
+
         token |> Option.iter (fun token -> start.Environment["SWIM_CONTROL_TOKEN"] <- token)
 
         match Process.Start start with

@@ -10,12 +10,12 @@ public sealed class AgentProcess : ChildProcess
     private static readonly ConcurrentDictionary<AgentProcess, bool> Running = new();
 
     /// <summary>
-    /// The words before a command that runs it with SIGINT at its default. Tests may run as a background job, which
-    /// inherits SIGINT ignored and passes that on. Only GNU coreutils have this option, from version 8.31 on.
+    /// The words before a command that runs it with its signals at their defaults. Tests may run as a background job or under
+    /// <c>nohup</c>, and would pass the ignored signals on. Only GNU coreutils have this option, from version 8.31 on.
     /// </summary>
-    private static readonly Lazy<string[]> InterruptDefault = new(() =>
+    public static readonly Lazy<string[]> DefaultSignals = new(() =>
     {
-        string[] words = ["env", "--default-signal=INT"];
+        string[] words = ["env", "--default-signal=HUP,INT,QUIT"];
         return !OperatingSystem.IsWindows() && Succeeds([.. words, "true"]) ? words : [];
     });
 
@@ -54,7 +54,7 @@ public sealed class AgentProcess : ChildProcess
 
     /// <summary>Starts <c>swim agent --json</c> with these arguments.</summary>
     public static AgentProcess Start(params IEnumerable<string> arguments) =>
-        Start(InterruptDefault.Value, arguments);
+        Start(DefaultSignals.Value, arguments);
 
     /// <summary>Starts <c>swim agent --json</c> as a child of a parent that ignores SIGINT.</summary>
     public static AgentProcess StartIgnoringInterrupt(params IEnumerable<string> arguments)
