@@ -64,7 +64,14 @@ public sealed class AgentProcess : ChildProcess
     }
 
     /// <summary>Waits for a matching event, printed before or after this call.</summary>
-    public async Task<AgentEvent> UntilAsync(string what, Func<AgentEvent, bool> matches)
+    public Task<AgentEvent> UntilAsync(string what, Func<AgentEvent, bool> matches) =>
+        UntilFoundAsync(what, events => events.FirstOrDefault(matches));
+
+    /// <summary>Waits until a search of all events so far returns one.</summary>
+    public async Task<AgentEvent> UntilFoundAsync(
+        string what,
+        Func<IReadOnlyList<AgentEvent>, AgentEvent?> find
+    )
     {
         while (true)
         {
@@ -74,7 +81,7 @@ public sealed class AgentProcess : ChildProcess
             {
                 printed = _printed.Task;
 
-                if (_events.Find(entry => matches(entry)) is { } found)
+                if (find(_events) is { } found)
                 {
                     return found;
                 }

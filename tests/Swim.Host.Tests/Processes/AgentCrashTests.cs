@@ -22,12 +22,11 @@ public sealed class AgentCrashTests
         var others = agents.Where(agent => agent != frozen).ToArray();
         var downs = new List<AgentEvent>();
 
-        var time = DateTimeOffset.UtcNow;
         await frozen.Process.SignalAsync("STOP");
 
         foreach (var other in others)
         {
-            downs.Add(await other.LosesAsync(frozen, since: time));
+            downs.Add(await other.LosesAsync(frozen));
         }
 
         await frozen.Process.SignalAsync("CONT");

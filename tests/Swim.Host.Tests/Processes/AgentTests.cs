@@ -31,7 +31,7 @@ public sealed class AgentTests
 
         foreach (var other in others)
         {
-            var down = await other.LosesAsync(leaver, since: time);
+            var down = await other.LosesAsync(leaver);
             Assert.InRange(down.Time - time, TimeSpan.Zero, Config.SuspectToDownAfter / 2);
         }
     }

@@ -49,18 +49,16 @@ public sealed class AgentTraceTests
             var (first, frozen, killed) = (agents[0], agents[1], agents[2]);
 
             // Usually both survivors suspect it, and so each confirms the other's suspicion.
-            var time = DateTimeOffset.UtcNow;
             await killed.Process.SignalAsync("KILL");
-            var down = await first.LosesAsync(killed, since: time);
+            var down = await first.LosesAsync(killed);
             var restarted = await cluster.StartAsync(killed.EndPoint, first);
             await first.SeesAgainAsync(down);
 
             // The first agent hears no other, so it calls the roll and declares both Down. Both then refute that.
-            time = DateTimeOffset.UtcNow;
             await frozen.Process.SignalAsync("STOP");
             await restarted.Process.SignalAsync("STOP");
-            var frozenDown = await first.LosesAsync(frozen, since: time);
-            var restartedDown = await first.LosesAsync(restarted, since: time);
+            var frozenDown = await first.LosesAsync(frozen);
+            var restartedDown = await first.LosesAsync(restarted);
             await frozen.Process.SignalAsync("CONT");
             await restarted.Process.SignalAsync("CONT");
             await first.SeesRefutedAsync(frozenDown);
@@ -112,17 +110,15 @@ public sealed class AgentTraceTests
             var agents = await cluster.FormAsync();
             var (first, frozen, killed) = (agents[0], agents[1], agents[2]);
 
-            var time = DateTimeOffset.UtcNow;
             await killed.Process.SignalAsync("KILL");
-            var down = await first.LosesAsync(killed, since: time);
+            var down = await first.LosesAsync(killed);
             var restarted = await cluster.StartAsync(killed.EndPoint, first);
             Assert.True(restarted.Listening.Generation > killed.Listening.Generation);
             await first.SeesAgainAsync(down);
 
             // Suspected although it runs, and down before it can refute: it rejoins under a new identity.
-            time = DateTimeOffset.UtcNow;
             await frozen.Process.SignalAsync("STOP");
-            down = await first.LosesAsync(frozen, since: time);
+            down = await first.LosesAsync(frozen);
             await frozen.Process.SignalAsync("CONT");
             await first.SeesAgainAsync(down);
 

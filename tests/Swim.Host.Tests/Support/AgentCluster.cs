@@ -15,7 +15,9 @@ internal sealed class AgentCluster(string config, string? recordings = null) : P
         var third = await StartAsync("127.0.0.1:0", first);
         Agent[] all = [first, second, third];
 
-        foreach (var agent in all)
+        // An agent compiles for so long at its first join that the others may declare it down meanwhile. That is over when it sees them, so
+        // the newest comes first, and the others must then have taken its refutation.
+        foreach (var agent in Enumerable.Reverse(all))
         {
             await agent.SeesAsync(all.Where(other => other != agent));
         }
@@ -50,20 +52,23 @@ internal sealed class AgentCluster(string config, string? recordings = null) : P
 /// </summary>
 internal sealed record Agent(AgentProcess Process, AgentEvent Listening)
 {
+    private static readonly string[] Alive = ["member-up", "member-refuted", "member-renamed"];
+    private static readonly string[] Down = ["member-down"];
+    private static readonly string[] Statuses = [.. Alive, "member-suspected", .. Down];
+
     public string EndPoint => Listening.EndPoint;
 
-    /// <summary>Waits until it has reported each of the others up.</summary>
+    /// <summary>Waits until it holds each of the others to be alive.</summary>
     public async Task SeesAsync(params IEnumerable<Agent> others)
     {
         foreach (var other in others)
         {
-            await UntilAsync("member-up", other.EndPoint, _ => true);
+            await UntilLatestAsync(Alive, other);
         }
     }
 
-    /// <summary>Waits until it reports the other down, at that time or later.</summary>
-    public Task<AgentEvent> LosesAsync(Agent other, DateTimeOffset since) =>
-        UntilAsync("member-down", other.EndPoint, entry => entry.Time >= since);
+    /// <summary>Waits until it holds the other to be down. On a loaded machine that can begin just before the fault, and is not reported again.</summary>
+    public Task<AgentEvent> LosesAsync(Agent other) => UntilLatestAsync(Down, other);
 
     /// <summary>
     /// Waits until it reports a member that was down up again, at the same endpoint, under a higher generation.
@@ -83,6 +88,19 @@ internal sealed record Agent(AgentProcess Process, AgentEvent Listening)
         Assert.Equal(down.Identity, up.Identity);
         Assert.Equal("refutation", up.Cause);
     }
+
+    private Task<AgentEvent> UntilLatestAsync(string[] names, Agent other) =>
+        Process.UntilFoundAsync(
+            $"the latest status of {other.EndPoint} at {EndPoint} is {names[0]}",
+            events =>
+                events.LastOrDefault(entry =>
+                    entry.EndPoint == other.EndPoint && Statuses.Contains(entry.Name)
+                )
+                    is { } latest
+                && names.Contains(latest.Name)
+                    ? latest
+                    : null
+        );
 
     private Task<AgentEvent> UntilAsync(string name, string endPoint, Func<AgentEvent, bool> matches) =>
         Process.UntilAsync(
