@@ -134,10 +134,14 @@ public sealed class FeaturePageTests
             new() { Strategy = OwnershipStrategy.BoundedRing }
         );
 
+        // Until the instance has joined, its dashboard shows the page of the agent.
         var page = await shop.Dashboards[0]
             .UntilAsync(
                 "pages/ownership",
-                one => one.Rows("shares").Count == 2 && one.Items("troubles").Count == 1
+                one =>
+                    one.Rows("shares").Count == 2
+                    && one.Items("troubles").Count == 1
+                    && one.GetProperty("readAt").Text("name") == "web-1"
             );
 
         Assert.StartsWith("web-1 disagrees with agent about", page.Items("troubles")[0].Text("text"));

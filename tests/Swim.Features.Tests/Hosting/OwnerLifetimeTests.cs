@@ -38,7 +38,8 @@ public sealed class OwnerLifetimeTests : NodeTests
         );
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var tags = new Dictionary<string, string> { ["role"] = "shard" };
-        var node = Cluster.Start(TestCluster.Options with { TimeProvider = clock, Tags = tags }, seed);
+        var options = TestCluster.Options with { TimeProvider = clock, Tags = tags };
+        var node = Cluster.Start(options with { AloneAfter = TimeSpan.FromSeconds(1) }, seed);
         await using var byTags = ClusterOwnership.Start(node, new() { Filter = new() { Tags = tags } });
         await using var ofAll = ClusterOwnership.Start(node);
         await node.WaitUntilActiveAsync(Deadline.Token);
@@ -141,6 +142,35 @@ public sealed class OwnerLifetimeTests : NodeTests
         await stopping;
         Assert.Null(refusal);
         Assert.True(host.Cluster.Snapshot.HasLeft);
+    }
+
+    /// <summary>No hosted service ends this job, so only the stop of its member can.</summary>
+    [Fact]
+    public async Task A_job_that_the_application_began_is_cancelled_before_its_member_leaves()
+    {
+        using var host = TestHost.Create((ISwimBuilder _) => { });
+        await host.StartAsync(Deadline.Token);
+        var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        bool? hadLeft = null;
+        var running = ClusterJob.RunAsync(
+            host.Cluster,
+            RunAsync,
+            new() { SettleTime = TimeSpan.FromMilliseconds(1) },
+            cancellationToken: Deadline.Token
+        );
+        await began.Task.Within("the job begins");
+
+        await host.StopAsync(Deadline.Token);
+
+        await running.Within("the job ends");
+        Assert.Equal((false, true), (hadLeft, host.Cluster.Snapshot.HasLeft));
+
+        async Task RunAsync(CancellationToken stop)
+        {
+            began.TrySetResult();
+            await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            hadLeft = host.Cluster.Snapshot.HasLeft;
+        }
     }
 
     private sealed class Lingering : IClusterJob

@@ -41,17 +41,35 @@ public sealed class RemovalTests
         _cluster.Within(3, () => NoneHas("lease"));
     }
 
-    [Fact]
-    public void R17_4_a_member_that_missed_a_renewal_does_not_remove_it()
+    /// <summary>With a clock that was set back, the renewal has the very next version (R17.6).</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-60)]
+    public void R17_4_a_member_that_missed_a_renewal_does_not_remove_it(int clockError)
     {
         var all = _cluster.Form(3);
         Lease(all[0], "lease", 10);
         _cluster.Run(2);
         _cluster.Split(all[2]);
+        all[0].ClockError = TimeSpan.FromSeconds(clockError);
         Lease(all[0], "lease", 1000);
         _cluster.Within(20, () => !Has(all[2], "lease"));
         _cluster.Network.Heal();
         _cluster.Within(60, () => AllHave("lease"));
+    }
+
+    /// <summary>A member of an earlier release learns the age of a value in no other way.</summary>
+    [Fact]
+    public void R17_4_each_hour_a_value_says_how_much_of_its_lifetime_is_over()
+    {
+        var one = _cluster.Start();
+        Lease(one, "lease", 3 * Hour);
+
+        foreach (var stage in new[] { 85, 170 })
+        {
+            _cluster.Run(Hour + 1);
+            Assert.Equal(stage, StateMark.Of(Assert.Single(one.Member.Snapshot.States))!.Value.Stage);
+        }
     }
 
     [Fact]

@@ -27,6 +27,31 @@ public sealed class UnreadableRingTests
     }
 
     [Fact]
+    public void A_member_that_restarts_with_the_new_key_logs_no_error_although_no_keys_reach_it()
+    {
+        var old = _cluster.DrawKey();
+        var all = _cluster.Form(2, Defaults with { Streams = false }, one => one.KeyFile = [old]);
+        var key = all[0].Rotate();
+        _cluster.Within(60, () => all.All(one => one.HasOnly(key)));
+        _cluster.Run(1);
+        var damaged = 0;
+        _cluster.Tap = (_, _, datagram) =>
+        {
+            if (datagram.ElementAtOrDefault(Envelope.TagSize) == Envelope.KeysKind)
+            {
+                datagram[^1] ^= 1;
+                damaged++;
+            }
+        };
+
+        all[1].Start();
+        _cluster.Run(20);
+
+        Assert.NotEqual(0, damaged);
+        Assert.Equal(0, all[1].Logged(TestLog.KeysUnreadable));
+    }
+
+    [Fact]
     public void A_member_logs_an_error_if_another_has_a_key_from_a_ring_that_it_cannot_read()
     {
         var shared = _cluster.DrawKey();

@@ -45,6 +45,8 @@ public sealed class RunNowTests
         await first.RunNowAsync();
         await using var second = await JobService.WithReportAsync(seed: first);
 
+        // The second member has the job by then, so it refuses the run, and does not merely lack it.
+        await first.KnowsJobsOfAsync(second);
         var record = await second.RunNowAsync();
 
         Assert.Equal(first.Cluster.Identity, record.Member);

@@ -16,7 +16,7 @@ public sealed class SlowStateTests
         var next = cluster.Add(Defaults, old);
         next.Job = job;
         next.LastRunFile = old.LastRunFile;
-        next.BitsPerSecond = 1e6;
+        next.BitsPerSecond = 2e5;
         cluster.Run(300);
 
         // A handover brings the newest values first.

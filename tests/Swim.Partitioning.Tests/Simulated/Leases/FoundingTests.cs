@@ -231,27 +231,32 @@ public sealed class FoundingTests : LeasedCluster
         Assert.Contains("The witness shows", first.Process.Job!.Lease.Status.Reason);
     }
 
-    [Fact]
-    public void R24_3_A_request_for_a_run_waits_until_the_witness_has_been_read()
+    [Theory, InlineData(true), InlineData(false)]
+    public void R24_3_A_request_for_a_run_waits_until_the_witness_has_been_read(bool hasMarks)
     {
         Cluster.Database = new VirtualDatabase(Cluster);
-        var late = StartApart(Defaults, Form(1)[0]);
+        var old = Form(1)[0];
+        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : [old]);
+        Cluster.Run(2);
+        var late = StartApart(Defaults, old);
         late.Process.Job!.Ask(runs: false);
         Cluster.Run(20);
 
         Assert.Single(Job.History);
     }
 
-    [Fact]
-    public void R24_3_A_new_instance_waits_for_a_younger_one_that_has_succeeded_the_holder()
+    [Theory, InlineData(true), InlineData(false)]
+    public void R24_3_A_new_instance_waits_for_a_younger_one_that_has_succeeded_the_holder(bool hasMarks)
     {
         Cluster.Database = new VirtualDatabase(Cluster);
         var old = Form(1)[0];
+        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : [old]);
         var apart = StartApart(Defaults, old);
         Cluster.Run(20);
         Cluster.Network.Heal();
         Cluster.Split(apart);
         var heir = Cluster.Add(Defaults, old);
+        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : [heir]);
         heir.Job = Job;
         heir.Start();
         Cluster.Run(5);

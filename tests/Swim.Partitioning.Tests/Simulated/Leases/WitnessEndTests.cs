@@ -61,10 +61,11 @@ public sealed class WitnessEndTests : LeasedCluster
         Assert.InRange(_database.Statements - before, 116, 122);
     }
 
-    [Fact]
-    public void R24_6_A_late_renewal_confirms_no_signs_that_earlier_renewals_have_refuted()
+    [Theory, InlineData(true), InlineData(false)]
+    public void R24_6_A_late_renewal_confirms_no_signs_that_earlier_renewals_have_refuted(bool hasMarks)
     {
         var holder = Form(2)[0];
+        _database.WithoutMarks.UnionWith(hasMarks ? [] : [holder]);
         Cluster.CutOff(holder, ReusedAddress);
         Cluster.Run(130);
         DelayRenewals(holder, seconds: 4);

@@ -144,12 +144,14 @@ public sealed class WitnessLeaseTests : LeasedCluster
         UntilRun(2, 130);
     }
 
+    /// <summary>The founder sees no marks, as one of an earlier release does. The marks alone would show that the process is no rival.</summary>
     [Theory]
     [InlineData(0.001)]
     [InlineData(3)]
     public void R24_1_A_process_that_has_left_before_it_joined_is_no_rival(double leavesAfter)
     {
         var bystander = Cluster.Start(seeds: Cluster.Add());
+        Cluster.Database!.WithoutMarks.Add(bystander);
         Cluster.Split(bystander);
         Cluster.Run(leavesAfter);
         bystander.Process.Leave();
