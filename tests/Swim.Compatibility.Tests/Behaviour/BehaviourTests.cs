@@ -35,10 +35,17 @@ public sealed class BehaviourTests
 
     private static async Task PlayAsync(string table, IReadOnlyList<ReleasedProgram>? programs = null)
     {
-        var wrong = await Task.WhenAll(
-            (programs ?? ReleasedProgram.All).Select(program => WrongOutcomesAsync(program, table))
-        );
-        Offenders.AssertNone(wrong.SelectMany(lines => lines));
+        List<string> wrong = [];
+
+        // A program compiles the code of all its cases as it starts. If those of all releases do that at once on two cores, a job can
+        // begin later than its case allows.
+        foreach (var group in (programs ?? ReleasedProgram.All).Chunk(Environment.ProcessorCount + 1))
+        {
+            var outcomes = await Task.WhenAll(group.Select(program => WrongOutcomesAsync(program, table)));
+            wrong.AddRange(outcomes.SelectMany(lines => lines));
+        }
+
+        Offenders.AssertNone(wrong);
     }
 
     private static async Task<IEnumerable<string>> WrongOutcomesAsync(ReleasedProgram program, string table)
