@@ -9,7 +9,7 @@ const path = require("node:path");
 const { test } = require("node:test");
 const { CannotRun } = require("./cannot-run.cjs");
 const { keptConfigurations, readModels } = require("./configurations.cjs");
-const { hostCanSend } = require("./host-packets.cjs");
+const { hostCanSend, withoutPadding } = require("./host-packets.cjs");
 const { moduleFiles } = require("./modules.cjs");
 const { readOutput } = require("./tlc-output.cjs");
 const { globalsOf, uniqueNames } = require("./unique-names.cjs");
@@ -154,4 +154,13 @@ test("a host sends a Ping or an Announce without a step only if it has nothing b
   assert.ok(!hostCanSend(state, { ...ping, n: 77 }));
   assert.ok(!hostCanSend(state, { ...ping, ups: [own, ["c", 1, 0, "alive", null]] }));
   assert.ok(!hostCanSend({ ...state, inc: 1 }, ping));
+});
+
+test("the long Ping of a host can be followed in a trace of foca's rules", () => {
+  const own = ["a", 1, 0, "down"];
+  const ping = { k: "ping", src: ["a", 1], si: 0, dst: ["b", 1], ups: [own, own, own] };
+  const mixed = { ...ping, ups: [own, ["a", 1, 0, "alive"]] };
+  assert.deepStrictEqual(withoutPadding(ping), { ...ping, ups: [own] });
+  assert.deepStrictEqual(withoutPadding(mixed), mixed);
+  assert.ok(hostCanSend({ id: ["a", 1], inc: 0, left: true }, withoutPadding(ping)));
 });

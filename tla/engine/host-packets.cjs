@@ -5,9 +5,9 @@
 /** @typedef {[address: string, generation: number]} Identity */
 /** @typedef {[address: string, generation: number, incarnation: number, status: string, accuser?: unknown]} Update */
 /** @typedef {{ id: Identity, inc: number, left: boolean }} State */
-/** @typedef {{ k: string, n: number, src: Identity, si: number, dst: Identity, ups: Update[] }} Packet */
+/** @typedef {{ k: string, n?: number, src: Identity, si: number, dst: Identity, ups: Update[] }} Packet */
 
-// The Pings of a host have the numbers 0 and 1, and those of probes are random.
+// The Pings of a host have the numbers 0 and 1, and those of probes are random. A trace of foca's rules has no such numbers.
 const MAX_HOST_PING = 1;
 
 /** @type {(one: Identity | Update, other: Identity) => boolean} */
@@ -37,7 +37,7 @@ function hostCanSend(state, packet) {
     case "announce": // It greets a newcomer, checks a closed port (R16.10), or tells a seed of its leave (R17.8).
       return hasOnlyOwnRecord(packet, state);
     case "ping": // It tries one path to a member (R16.8, R16.11).
-      return packet.n <= MAX_HOST_PING && hasOnlyOwnRecord(packet, state);
+      return (packet.n ?? 0) <= MAX_HOST_PING && hasOnlyOwnRecord(packet, state);
     case "items": // It sends an event once more without its age (R17.11).
     case "syncreply": // It asks for the places that a sync by datagram has skipped (R17.7).
       return packet.ups.length === 0;
@@ -48,4 +48,16 @@ function hostCanSend(state, packet) {
   }
 }
 
-module.exports = { hostCanSend };
+/**
+ * The Ping that tries long packets repeats one record to reach its length (R16.11). A trace of foca's rules has one record for each
+ * address, so this drops the repetitions there. They change nothing at the receiver.
+ * @param {Packet} packet
+ * @returns {Packet}
+ */
+function withoutPadding(packet) {
+  if (packet.k !== "ping" || packet.n !== undefined || !Array.isArray(packet.ups)) return packet;
+  const isOneRecord = new Set(packet.ups.map((record) => JSON.stringify(record))).size === 1;
+  return isOneRecord ? { ...packet, ups: packet.ups.slice(0, 1) } : packet;
+}
+
+module.exports = { hostCanSend, withoutPadding };

@@ -7,6 +7,7 @@ const fs = require("node:fs");
 const path = require("node:path");
 const zlib = require("node:zlib");
 const { CannotRun } = require("./cannot-run.cjs");
+const { withoutPadding } = require("./host-packets.cjs");
 
 const KINDS = ["data", "ping", "pingreq", "indirectping", "indirectack", "announce", "feed", "turnundead"];
 const NOTES = ["up", "down", "rename", "active", "idle", "defunct", "rejoin"];
@@ -207,6 +208,7 @@ function readFile(folder, name) {
     } catch (error) {
       throw new CannotRun(`${name}:${index + 1}: no JSON: ${error.message}`);
     }
+    if (value?.op === "Receive" && value.argument) value.argument = withoutPadding(value.argument);
     lines.push({ place: { file: name, line: index + 1, at: textOf(value?.at), op: textOf(value?.op) }, value });
   }
   return lines;
