@@ -84,11 +84,13 @@ function argumentFields() {
 /// The fields of the packet that `find` gives.
 function packetFields(name, find) {
   const updates = (line) => find(line)?.ups[0];
+  // A host may send an Announce to any generation, so another one there is no corruption.
+  const receiver = (line) => (find(line)?.k === "announce" ? undefined : find(line)?.dst);
   return [
     [`${name}: k`, (line) => set(find(line), "k", other(["ping", "announce", "turnundead"]))],
     ...partsOf(`${name}: src`, IDENTITY, (line) => find(line)?.src),
     [`${name}: si`, (line) => set(find(line), "si", more)],
-    ...partsOf(`${name}: dst`, IDENTITY, (line) => find(line)?.dst),
+    ...partsOf(`${name}: dst`, IDENTITY, receiver),
     ...partsOf(`${name}: to`, IDENTITY, (line) => find(line)?.to ?? undefined),
     [`${name}: to is null`, (line) => Boolean(find(line)?.to) && set(find(line), "to", () => null)],
     [`${name}: to is there`, (line) => find(line)?.to === null && set(find(line), "to", () => [NOWHERE, 1])],

@@ -152,6 +152,7 @@ test("a host sends a Ping or an Announce without a step only if it has nothing b
   assert.ok(hostCanSend({ ...state, left: true }, leave));
   assert.ok(!hostCanSend(state, leave));
   assert.ok(!hostCanSend(state, { ...ping, n: 77 }));
+  assert.ok(!hostCanSend(state, { ...ping, to: ["c", 1] }));
   assert.ok(!hostCanSend(state, { ...ping, ups: [own, ["c", 1, 0, "alive", null]] }));
   assert.ok(!hostCanSend({ ...state, inc: 1 }, ping));
 });

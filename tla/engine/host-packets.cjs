@@ -5,7 +5,7 @@
 /** @typedef {[address: string, generation: number]} Identity */
 /** @typedef {[address: string, generation: number, incarnation: number, status: string, accuser?: unknown]} Update */
 /** @typedef {{ id: Identity, inc: number, left: boolean }} State */
-/** @typedef {{ k: string, n?: number, src: Identity, si: number, dst: Identity, ups: Update[] }} Packet */
+/** @typedef {{ k: string, n?: number, src: Identity, si: number, dst: Identity, to?: unknown, ups: Update[] }} Packet */
 
 // The Pings of a host have the numbers 0 and 1, and those of probes are random. A trace of foca's rules has no such numbers.
 const MAX_HOST_PING = 1;
@@ -32,7 +32,7 @@ function hasOnlyOwnRecord({ ups }, { id, inc, left }) {
  * @returns {boolean}
  */
 function hostCanSend(state, packet) {
-  if (!isSame(packet.src, state.id) || packet.si !== state.inc) return false;
+  if (!isSame(packet.src, state.id) || packet.si !== state.inc || packet.to) return false;
   switch (packet.k) {
     case "announce": // It greets a newcomer, checks a closed port (R16.10), or tells a seed of its leave (R17.8).
       return hasOnlyOwnRecord(packet, state);
