@@ -1,4 +1,4 @@
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>How tags and names look in the table of members, in a real browser.</summary>
 public sealed class TagsOnPageTests(Chromium browser) : PageTests(browser)

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The page of rate limits in a real browser and in the tool. Its screenshots are test output.</summary>
 public sealed class LimitsPageTests(Chromium browser) : PageTests(browser)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 using Swim.Partitioning;
 using static Microsoft.Playwright.Assertions;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The pages of features in a real browser, with real members. Their screenshots are test output.</summary>
 public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)

@@ -1,8 +1,7 @@
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The shop sample in a real browser: three processes behind a round-robin proxy, which share no directory of keys.</summary>
 [Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
 public sealed class ShopTests(Chromium browser) : IClassFixture<Chromium>
 {
     [Fact]

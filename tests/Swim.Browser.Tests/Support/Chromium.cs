@@ -1,4 +1,4 @@
-namespace Swim.AspNetCore.Tests.Support;
+namespace Swim.Browser.Tests.Support;
 
 /// <summary>A real browser, started once for all tests of a class.</summary>
 public sealed class Chromium : IAsyncLifetime

@@ -1,6 +1,6 @@
 using static Microsoft.Playwright.Assertions;
 
-namespace Swim.AspNetCore.Tests.Support;
+namespace Swim.Browser.Tests.Support;
 
 /// <summary>What is seen on the page.</summary>
 internal static class PageLooks

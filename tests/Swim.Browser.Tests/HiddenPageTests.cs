@@ -1,8 +1,7 @@
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>A browser has six connections to a server, for all of its tabs.</summary>
 [Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
 public sealed class HiddenPageTests(Chromium browser) : IClassFixture<Chromium>
 {
     // A browser without windows hides no tab by itself.

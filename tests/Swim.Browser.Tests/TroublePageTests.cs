@@ -1,4 +1,4 @@
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>What is wrong is the first that a reader sees, in a real browser.</summary>
 public sealed class TroublePageTests(Chromium browser) : PageTests(browser)

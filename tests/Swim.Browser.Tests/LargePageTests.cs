@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The table in a real browser: many members, and the keyboard.</summary>
 public sealed class LargePageTests(Chromium browser) : PageTests(browser)

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>What several members believe, side by side: as JSON, and in a real browser.</summary>
 public sealed class ClusterPageTests(Chromium browser) : PageTests(browser)

@@ -1,6 +1,6 @@
 using Swim.Core;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The page of one member, in a real browser.</summary>
 public sealed class MemberPageTests(Chromium browser) : PageTests(browser)

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Web;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The page of presence in a real browser and in the tool. Its screenshots are test output.</summary>
 public sealed class PresencePageTests(Chromium browser) : PageTests(browser)

@@ -1,11 +1,10 @@
 using System.Net.Http.Json;
 using System.Net.Sockets;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The page of <c>swim agent</c> in a real browser, with members that are processes.</summary>
 [Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
 public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private readonly List<AgentProcess> _agents = [];

@@ -1,8 +1,7 @@
-namespace Swim.AspNetCore.Tests.Support;
+namespace Swim.Browser.Tests.Support;
 
 /// <summary>Tests in a real browser. Each fails if one of its pages complains.</summary>
 [Collection(nameof(Alone))]
-[Trait("Tier", "Long")]
 public abstract class PageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private readonly int _earlierFaults = browser.Faults.Count;

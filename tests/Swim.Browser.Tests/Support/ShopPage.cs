@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Swim.AspNetCore.Tests.Support;
+namespace Swim.Browser.Tests.Support;
 
 /// <summary>The page of the shop sample, in a browser window with its own cookies.</summary>
 internal sealed record ShopPage(IPage Page, string Name)

@@ -1,12 +1,11 @@
 using Microsoft.AspNetCore.Builder;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>
 /// The site of the manual works in a real browser. These tests are explicit, because they need the output of <c>docs/build</c>.
 /// <c>.ci/run site</c> runs them after that script.
 /// </summary>
-[Trait("Tier", "Long")]
 [Trait("Needs", "Site")]
 public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
 {

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>Message rates from the beginning, and counters that are alarms only while they move.</summary>
 public sealed class CounterTests(Chromium browser) : PageTests(browser)

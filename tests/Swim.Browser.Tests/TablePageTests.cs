@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>The table of members in a real browser: names, tags, and members that left.</summary>
 public sealed class TablePageTests(Chromium browser) : PageTests(browser)

@@ -1,4 +1,4 @@
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>Names and tags on the page, in a real browser.</summary>
 public sealed class NamesOnPageTests(Chromium browser) : PageTests(browser)

@@ -1,4 +1,4 @@
-namespace Swim.AspNetCore.Tests;
+namespace Swim.Browser.Tests;
 
 /// <summary>Screenshots for people to look at. What a machine can tell is that they have content, and that nothing sticks out.</summary>
 public sealed class PictureTests(Chromium browser) : PageTests(browser)
