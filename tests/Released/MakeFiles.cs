@@ -186,7 +186,7 @@ async Task RegisterSeedsAsync()
             );
 }
 
-// Two members renew their rows, and one of them counts three removals from its cache. The rows stay when the members stop.
+// Two members that never meet renew their rows. The first marks a job, and counts three removals from its cache. The rows stay when the members stop.
 async Task RenewWitnessRowsAsync()
 {
     var database = $"Data Source={Path.Combine(folder, "witness.sqlite")};Pooling=false";
@@ -205,7 +205,7 @@ async Task RenewWitnessRowsAsync()
         connection
     );
     await using var renewed = new SqliteCommand(
-        "SELECT count(*) = 2 AND sum(removals) = 3 FROM swim_witness WHERE renewals >= 2",
+        "SELECT count(*) = 4 AND sum(removals) = 6 AND count(DISTINCT winner) = 3 FROM swim_witness WHERE renewals >= 2",
         connection
     );
 
@@ -221,6 +221,7 @@ async Task RenewWitnessRowsAsync()
         services
             .AddSwim(options => options.ClusterName = "orders")
             .AddClusterCache()
+            .AddClusterLeader("report")
             .AddDatabaseWitness(SqliteFactory.Instance, database);
 }
 

@@ -10,7 +10,7 @@ internal static class DotnetCommand
     /// Runs a program to its end, expects the exit code 0, and returns its standard output. Its standard error may have anything,
     /// because the tool reports its progress there when a busy machine makes it slow.
     /// </summary>
-    public static async Task<string> RunAsync(string folder, string[] arguments)
+    public static async Task<string> RunAsync(string folder, string[] arguments, TimeSpan? limit = null)
     {
         var start = new ProcessStartInfo("dotnet", arguments)
         {
@@ -25,7 +25,7 @@ internal static class DotnetCommand
         {
             var errors = process.StandardError.ReadToEndAsync();
             var output = process.StandardOutput.ReadToEndAsync();
-            await process.WaitForExitAsync().Within($"{command} ends", Limit);
+            await process.WaitForExitAsync().Within($"{command} ends", limit ?? Limit);
             Assert.True(
                 process.ExitCode == 0,
                 $"{command} ended with {process.ExitCode}: {await errors}{await output}"

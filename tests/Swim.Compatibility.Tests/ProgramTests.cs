@@ -5,7 +5,7 @@ namespace Swim.Compatibility.Tests;
 /// <summary>Programs of users keep working when only the libraries beside them change.</summary>
 public sealed class ProgramTests
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => Release.MixedVersions;
 
     [Theory]
     [MemberData(nameof(Versions))]

@@ -10,7 +10,9 @@ internal sealed class Release
     public const string V698 = "0.1.0-alpha.0.698";
     public const string V887 = "0.1.0-alpha.0.887";
     public const string V1233 = "0.1.0-alpha.0.1233";
+    public const string V1369 = "0.1.0-alpha.0.1369";
 
+    private readonly ReleasedProgram _program;
     private readonly Lazy<ReleasedProgram> _updated;
 
     private Release(string version)
@@ -18,8 +20,8 @@ internal sealed class Release
         Version = version;
         var project = Directory.GetFiles(PathOf(), "*.csproj").Single();
         var program = BuiltProgram.PathOf(PathOf(), Path.GetFileNameWithoutExtension(project));
-        WithOwnLibraries = new ReleasedProgram(version, program);
-        _updated = new(WithOwnLibraries.CopyBesideLibrariesOfToday);
+        _program = new ReleasedProgram(version, program);
+        _updated = new(_program.CopyBesideLibrariesOfToday);
     }
 
     /// <summary>All releases, the oldest first.</summary>
@@ -34,16 +36,20 @@ internal sealed class Release
     ];
 
     /// <summary>
-    /// The releases that run beside today's code: the oldest and the newest, or all with <c>SWIM_RELEASES=all</c>. So a normal run does not get
-    /// longer with each release.
+    /// The releases whose programs run: the oldest, the newest, and the version in <c>SWIM_RELEASES</c>, or all with
+    /// <c>SWIM_RELEASES=all</c>. So a normal run does not get longer with each release.
     /// </summary>
     public static IReadOnlyList<Release> Mixed =>
         Environment.GetEnvironmentVariable("SWIM_RELEASES") switch
         {
             null or "" => [All[0], All[^1]],
             "all" => All,
+            var further when All.Any(release => release.Version == further) =>
+            [
+                .. new[] { All[0], Of(further), All[^1] }.Distinct(),
+            ],
             var other => throw new InvalidOperationException(
-                $"SWIM_RELEASES is '{other}'. Write all, or leave it out."
+                $"SWIM_RELEASES is '{other}'. Write all, or a version such as {V459}, or leave it out."
             ),
         };
 
@@ -55,17 +61,20 @@ internal sealed class Release
 
     public string Version { get; }
 
-    /// <summary>The program that was compiled against this release, as its users have it.</summary>
-    public ReleasedProgram WithOwnLibraries { get; }
+    /// <summary>The program that was compiled against this release, as its users have it. It skips the test unless the release is mixed.</summary>
+    public ReleasedProgram WithOwnLibraries => IfMixed()._program;
 
     /// <summary>The same program after an update of the packages, without being compiled again.</summary>
-    public ReleasedProgram WithLibrariesOfToday => _updated.Value;
+    public ReleasedProgram WithLibrariesOfToday => IfMixed()._updated.Value;
 
     public static Release Of(string version) => All.Single(release => release.Version == version);
 
     /// <summary>Returns the release that brought a feature, and all later ones.</summary>
     public static IEnumerable<Release> From(string version) =>
         All.SkipWhile(release => release != Of(version));
+
+    /// <summary>Returns those of <see cref="From"/> that are mixed.</summary>
+    public static IEnumerable<Release> MixedFrom(string version) => From(version).Intersect(Mixed);
 
     /// <summary>Returns the versions of <see cref="From"/>, for theories.</summary>
     public static TheoryData<string> VersionsFrom(string version) =>
@@ -74,6 +83,12 @@ internal sealed class Release
     /// <summary>Returns the path of something in the folder of this release.</summary>
     public string PathOf(params string[] parts) =>
         RepositoryFiles.PathOf(["tests", "Released", Version, .. parts]);
+
+    private Release IfMixed()
+    {
+        Assert.SkipUnless(Mixed.Contains(this), $"The test needs SWIM_RELEASES={Version}.");
+        return this;
+    }
 
     /// <summary>Numbers are padded to one length, and the final tilde sorts 1.0.0 after 1.0.0-alpha.</summary>
     private static string SortKey(string version) =>

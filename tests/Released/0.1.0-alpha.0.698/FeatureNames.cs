@@ -6,37 +6,52 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Swim.Released.User;
 
-/// <content>It listens while the tour uses the features of the release that the program is compiled against.</content>
+/// <content>It listens while the web applications of the tour use their features.</content>
 internal static partial class FeatureNames
 {
     private static readonly ConcurrentDictionary<string, bool> Names = [];
+
+    private static string[] _measured = [];
+    private static MeterListener? _metrics;
 
     /// <summary>Notes the category of each logger that Swim asks for, and writes no entries.</summary>
     public static ILoggerProvider LogCategories { get; } = new CategoryListener();
 
     static partial void Start(ref Task<int> running) => running = PrintAsync();
 
+    /// <summary>Notes the attributes of the metrics that have these prefixes.</summary>
+    public static void Measure(string[] prefixes) => _measured = prefixes;
+
+    /// <summary>Notes the observable metrics and the fields of some pages, after a part of the tour has used its features.</summary>
+    public static async Task InspectAsync(HttpClient site, string[] pages, CancellationToken stop)
+    {
+        if (_metrics is null)
+        {
+            return;
+        }
+
+        _metrics.RecordObservableInstruments();
+
+        foreach (var page in pages)
+        {
+            AddPage(page, JsonElement.Parse(await site.GetStringAsync($"/swim/pages/{page}", stop)));
+        }
+    }
+
     private static async Task<int> PrintAsync()
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        using var metrics = ListenToMetrics();
+        using var metrics = _metrics = ListenToMetrics();
         using var spans = ListenToSpans();
         var output = Console.Out;
         Console.SetOut(TextWriter.Null);
-        await Tour.UseNewFeaturesAsync(InspectAsync, deadline.Token);
+
+        foreach (var name in Tour.Additions.Keys.Intersect(["web", "workers"]))
+        {
+            await Tour.RunAdditionAsync(name);
+        }
+
         await output.WriteLineAsync(string.Join('\n', Names.Keys.Order(StringComparer.Ordinal)));
         return 0;
-
-        async Task InspectAsync(TourSite site)
-        {
-            metrics.RecordObservableInstruments();
-
-            foreach (var page in TourSite.Pages)
-            {
-                var json = await site.Http.GetStringAsync($"/swim/pages/{page}", deadline.Token);
-                AddPage(page, JsonElement.Parse(json));
-            }
-        }
     }
 
     private static MeterListener ListenToMetrics()
@@ -74,7 +89,7 @@ internal static partial class FeatureNames
 
     private static void Add(Instrument instrument, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        if (TourSite.Measured.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal)))
+        if (_measured.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal)))
         {
             // Which operations fail differs from run to run.
             foreach (var tag in tags.ToArray().Where(tag => tag.Key != "error.type"))

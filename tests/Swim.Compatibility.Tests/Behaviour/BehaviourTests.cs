@@ -25,11 +25,8 @@ public sealed class BehaviourTests
         PlayAsync(
             "web",
             [
-                .. Release
-                    .From(Release.V698)
-                    .Intersect(Release.Mixed)
-                    .Select(release => release.WithOwnLibraries),
-                Release.Of(Release.V698).WithLibrariesOfToday,
+                .. Release.MixedFrom(Release.V698).Select(release => release.WithOwnLibraries),
+                Release.MixedFrom(Release.V698).First().WithLibrariesOfToday,
             ]
         );
 

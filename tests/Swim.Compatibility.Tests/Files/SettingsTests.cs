@@ -9,8 +9,10 @@ public sealed class SettingsTests
 {
     public static TheoryData<string> Versions => Release.Versions;
 
+    public static TheoryData<string> MixedVersions => Release.MixedVersions;
+
     [Theory]
-    [MemberData(nameof(Versions))]
+    [MemberData(nameof(MixedVersions))]
     public void Each_setting_has_the_value_that_it_had_with_the_release(string version)
     {
         var release = Release.Of(version);

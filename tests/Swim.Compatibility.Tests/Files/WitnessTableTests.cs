@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Swim.Partitioning;
 
 namespace Swim.Compatibility.Tests.Files;
 
@@ -14,6 +15,8 @@ public sealed class WitnessTableTests : IDisposable
     private readonly Folder _folder = new();
 
     public static TheoryData<string> Versions => Release.VersionsFrom(Release.V887);
+
+    public static TheoryData<string> VersionsWithMarks => Release.VersionsFrom(Release.V1369);
 
     private string Database => $"Data Source={_folder["witness.sqlite"]};Pooling=false";
 
@@ -30,11 +33,16 @@ public sealed class WitnessTableTests : IDisposable
         var rows = await table.ReadAsync("orders").Within("it reads");
         Assert.Equal([0, 3], rows.Select(row => row.Removals).Order());
         Assert.Equal(
-            await SelectAsync($"SELECT member_id, renewals, removals FROM {Table}"),
+            await SelectAsync(
+                $"SELECT member_id, renewals, removals FROM {Table} WHERE cluster_name = 'orders'"
+            ),
             rows.Select(row => $"{row.Member} {row.Renewals} {row.Removals}").Order()
         );
 
-        Assert.All(rows, row => Assert.Null(row.Marks));
+        Assert.Equal(
+            await SelectAsync($"SELECT winner FROM {Table} WHERE member_id LIKE 'swim:marks/%'"),
+            rows.Where(row => row.Marks is not null).Select(row => $"{row.Marks}").Order()
+        );
 
         var owner = rows[0].Member;
         var vote = await table
@@ -85,6 +93,27 @@ public sealed class WitnessTableTests : IDisposable
         );
     }
 
+    /// <summary>R24.7: a member of the release had the leader "report", and it would not see a rival that marks it with other bits.</summary>
+    [Theory]
+    [MemberData(nameof(VersionsWithMarks))]
+    public async Task A_member_marks_a_job_in_the_second_row_as_the_release_did(string version)
+    {
+        var secondRows = $"""
+            SELECT cluster_name, seat, winner, requests FROM {Table}
+            WHERE member_id LIKE 'swim:marks/%' AND winner <> '{WitnessMarks.None}'
+            """;
+        Copy(version);
+        var released = Assert.Single(await SelectAsync(secondRows));
+        await SelectAsync($"DELETE FROM {Table}");
+        using var host = await StartAsync(swim => swim.AddClusterLeader("report"));
+
+        await Deadline.PollAsync(
+            async () => await SelectAsync(secondRows) is [var row] && row == released,
+            () => $"its second row is {released}"
+        );
+        await host.StopAsync(Deadline.Token).Within("it stops");
+    }
+
     /// <summary>After a rollback, members of the release use the table that today's have created.</summary>
     [Theory]
     [MemberData(nameof(Versions))]
@@ -103,15 +132,22 @@ public sealed class WitnessTableTests : IDisposable
     private void Copy(string version) =>
         File.Copy(ReleasedFiles.PathOf(version, "witness.sqlite"), _folder["witness.sqlite"]);
 
+    private async Task<IHost> StartAsync(Action<ISwimBuilder>? addFeatures = null)
+    {
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+            new() { ApplicationName = "Shop", Args = ["Swim:Bind=127.0.0.1:0", "Swim:ClusterName=orders"] }
+        );
+        var swim = builder.Services.AddSwim().AddDatabaseWitness(SqliteFactory.Instance, Database);
+        addFeatures?.Invoke(swim);
+        var host = builder.Build();
+        await host.StartAsync(Deadline.Token).Within("it starts");
+        return host;
+    }
+
     /// <summary>Runs a member until it has renewed its row, and returns its identity.</summary>
     private async Task<NodeIdentity> RenewOnceAsync()
     {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
-            new() { Args = ["Swim:Bind=127.0.0.1:0", "Swim:ClusterName=orders"] }
-        );
-        builder.Services.AddSwim().AddDatabaseWitness(SqliteFactory.Instance, Database);
-        using var host = builder.Build();
-        await host.StartAsync(Deadline.Token).Within("it starts");
+        using var host = await StartAsync();
         var member = host.Services.GetRequiredService<ISwimCluster>().Identity;
 
         await Deadline.PollAsync(

@@ -1,6 +1,6 @@
 namespace Swim.Compatibility.Tests.Lists;
 
-/// <summary>The names that only running features show. The tour of each release uses the features that came with it.</summary>
+/// <summary>The names that only running features show. The tour of the newest release uses all features, here with today's libraries.</summary>
 public sealed class FeatureListTests
 {
     private const string LogPrefix = "log ";
@@ -11,13 +11,12 @@ public sealed class FeatureListTests
     public async Task Every_metric_span_and_page_field_of_the_features_of_the_release_is_still_there() =>
         ReleasedList.AssertKept(
             "features",
-            (await Names.Value).Where(name => !name.StartsWith(LogPrefix, StringComparison.Ordinal)),
-            since: Release.V698
+            (await Names.Value).Where(name => !name.StartsWith(LogPrefix, StringComparison.Ordinal))
         );
 
     [Fact]
     public async Task Every_log_category_of_the_release_is_still_used() =>
-        ReleasedList.AssertKept("log-categories", await LogCategoriesAsync(), since: Release.V887);
+        ReleasedList.AssertKept("log-categories", await LogCategoriesAsync());
 
     /// <summary>Several places make the logger of one category, so the test above misses a change in only one of them.</summary>
     [Fact]
@@ -41,12 +40,7 @@ public sealed class FeatureListTests
 
     private static async Task<string[]> ReadNamesAsync()
     {
-        var outputs = await Task.WhenAll(
-            Release.From(Release.V698).Select(release => release.WithLibrariesOfToday.RunAsync("names"))
-        );
-        var lines = outputs.SelectMany(output =>
-            output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-        );
-        return [.. lines.Distinct()];
+        var output = await Release.All[^1].WithLibrariesOfToday.RunAsync("names");
+        return output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
     }
 }

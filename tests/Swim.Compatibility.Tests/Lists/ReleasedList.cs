@@ -1,12 +1,12 @@
 namespace Swim.Compatibility.Tests.Lists;
 
 /// <summary>
-/// A list in the folder of each release: what that release has of the things that scripts, alerts and dashboards of users rely on.
+/// A list in <c>tests/Released/lists</c>: what any release has of the things that scripts, alerts and dashboards of users rely on.
 /// A line is a thing, or <c>THING: KIND or KIND</c>, as in <c>members --json .members[].name: null or string</c>.
 /// </summary>
 /// <remarks>
-/// The lists are frozen. Each run writes those that the next release would have to <c>artifacts/lists</c>: all of these, and what is
-/// new. A new release takes them over with a copy.
+/// Only a new release changes the lists. Each run writes those that it would have to <c>artifacts/lists</c>: all of these,
+/// and what is new.
 /// </remarks>
 internal static class ReleasedList
 {
@@ -17,31 +17,24 @@ internal static class ReleasedList
     private const string Unknown = "null";
 
     /// <summary>
-    /// Fails if something in the list of any release is gone or changed its kind. What is new may come, and so may fewer kinds.
+    /// Fails if something in the list is gone or changed its kind. What is new may come, and so may fewer kinds.
     /// </summary>
     /// <param name="name">The name of the list.</param>
     /// <param name="today">The same, as the code of today has it.</param>
-    /// <param name="since">The first release that has this list.</param>
-    public static void AssertKept(string name, IEnumerable<string> today, string since = Release.V297)
+    public static void AssertKept(string name, IEnumerable<string> today)
     {
-        var files = Release.From(since).Select(release => release.PathOf("lists", $"{name}.txt")).ToList();
+        var file = RepositoryFiles.PathOf("tests", "Released", "lists", $"{name}.txt");
+        var released = Read(File.Exists(file) ? File.ReadLines(file) : []);
         var now = Read(today);
-        Write(name, Read([.. files.Where(File.Exists).SelectMany(File.ReadLines), .. Lines(now)]));
+        Write(name, Read([.. Lines(released), .. Lines(now)]));
 
-        foreach (var file in files)
-        {
-            var released = Read(File.Exists(file) ? File.ReadLines(file) : []);
-            Assert.True(
-                released.Count > 0,
-                $"{file} is missing or empty; it is frozen, so restore it from git"
-            );
-            var broken = Broken(released, now).ToList();
-            Assert.True(
-                broken.Count == 0,
-                $"Scripts, alerts and dashboards of users rely on what {file} has. Keep it, and put what "
-                    + $"is new beside it:\n  {string.Join("\n  ", broken)}"
-            );
-        }
+        Assert.True(released.Count > 0, $"{file} is missing or empty, so restore it from git");
+        var broken = Broken(released, now).ToList();
+        Assert.True(
+            broken.Count == 0,
+            $"Scripts, alerts and dashboards of users rely on what {file} has. Keep it, and put what "
+                + $"is new beside it:\n  {string.Join("\n  ", broken)}"
+        );
     }
 
     /// <summary>What of the release is missing or different now, a line each.</summary>

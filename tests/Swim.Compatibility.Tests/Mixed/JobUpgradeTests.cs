@@ -9,17 +9,21 @@ public sealed class JobUpgradeTests
 {
     private const int Instances = 2;
 
-    private static readonly ShopProgram Old = new(Release.Of(Release.V459));
+    private static readonly ShopProgram Old = new(Release.MixedFrom(Release.V459).First());
     private static readonly ShopProgram Updated = Old with { IsUpdated = true };
 
-    public static TheoryData<string> VersionsWithSchedules => Release.VersionsFrom(Release.V459);
+    public static TheoryData<string> VersionsWithSchedules =>
+        [.. Release.MixedFrom(Release.V459).Select(release => release.Version)];
 
-    /// <summary>One cluster passes through every mixed release, and one skips a release. They run side by side, because both mostly wait.</summary>
+    /// <summary>
+    /// One cluster passes through every mixed release, and another skips the newest if there is an earlier one with schedules. They
+    /// run side by side, because both mostly wait.
+    /// </summary>
     [Fact]
     public Task No_run_overlaps_no_user_is_logged_out_and_no_count_is_lost_during_an_upgrade_and_a_rollback() =>
         Task.WhenAll(
             DeployAsync([.. ShopProgram.All, .. ShopProgram.All.Reverse().Skip(1)]),
-            DeployAsync([Old, Updated, Old])
+            Old.Release == Release.All[^1] ? Task.CompletedTask : DeployAsync([Old, Updated, Old])
         );
 
     [Theory]

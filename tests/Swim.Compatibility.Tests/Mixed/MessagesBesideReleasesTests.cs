@@ -6,7 +6,8 @@ namespace Swim.Compatibility.Tests.Mixed;
 [Collection(nameof(MixedClusters))]
 public sealed class MessagesBesideReleasesTests
 {
-    public static TheoryData<string> Versions => [Release.V297, Release.V459];
+    public static TheoryData<string> Versions =>
+        [.. Release.Mixed.Except(Release.From(Release.V698)).Select(release => release.Version)];
 
     [Theory]
     [MemberData(nameof(Versions))]
