@@ -3,6 +3,8 @@
 module Tier
 
 open System
+open System.Xml
+open System.Xml.Linq
 open Expecto
 
 let private label = "long"
@@ -11,18 +13,53 @@ let private label = "long"
 let long (make: string -> 'Body -> Test) (name: string) (body: 'Body) : Test =
     testList label [ make name body ]
 
-/// Expecto only counts the skipped tests. This names them as xUnit does, because `.ci/results` compares the names with a list.
+/// Expecto only counts the skipped tests, so this names them.
 let private printSkipped (summary: Impl.TestRunSummary) : unit =
     for test, _ in summary.ignored do
         printfn $"""  Skipped {String.Join('.', test.name)}"""
+
+let private resultElement (test: FlatTest, summary: Impl.TestSummary) : XElement =
+    let result, message =
+        match summary.result with
+        | Impl.Passed -> "Pass", ""
+        | Impl.Ignored reason -> "Skip", reason
+        | Impl.Failed reason -> "Fail", reason
+        | Impl.Error error -> "Fail", string error
+
+    // The lists of a test stand for its class. XML cannot hold the escape sequences of a terminal.
+    let lists = test.name |> List.take (test.name.Length - 1) |> List.truncate 2
+
+    XElement(
+        "test",
+        XAttribute("name", String.Join('.', test.name)),
+        XAttribute("type", String.Join('.', lists)),
+        XAttribute("time", summary.duration.TotalSeconds),
+        XAttribute("result", result),
+        XElement("message", String.filter XmlConvert.IsXmlChar message)
+    )
+
+/// Writes the results into the folder that SWIM_RESULTS names. They have xUnit's format, so that `.ci/run` reads only one.
+let private saveResults (summary: Impl.TestRunSummary) : unit =
+    match Environment.GetEnvironmentVariable "SWIM_RESULTS" with
+    | null
+    | "" -> ()
+    | folder ->
+        XElement("assembly", List.map resultElement summary.results)
+            .Save($"{folder}/{AppDomain.CurrentDomain.FriendlyName}.xml")
+
+/// Runs the tests of both tiers.
+let runAll (arguments: string[]) (tests: Test) : int =
+    let handlers =
+        [ printSkipped; saveResults ] |> List.map (SummaryHandler >> Append_Summary_Handler)
+
+    runTestsWithCLIArgs handlers arguments tests
 
 /// Runs the quick tests, or those that SWIM_TESTS names: `long` or `all`. An argument that selects tests searches all.
 let runTier (arguments: string[]) (tests: Test) : int =
     let selects (argument: string) =
         argument = "--run" || argument.StartsWith("--filter", StringComparison.Ordinal)
 
-    let run =
-        runTestsWithCLIArgs [ Append_Summary_Handler(SummaryHandler printSkipped) ] arguments
+    let run = runAll arguments
 
     match Environment.GetEnvironmentVariable "SWIM_TESTS" with
     | _ when Array.exists selects arguments -> run tests

@@ -95,7 +95,7 @@ let private dispatch arguments : int =
             let target = Target.named name
             Fuzzer.LibFuzzer.Run(fun data -> target.Check(data.ToArray()))
             0)
-    | arguments -> runTestsWithCLIArgs [] (Array.ofList arguments) FuzzTests.tests
+    | arguments -> runAll (Array.ofList arguments) FuzzTests.tests
 
 [<EntryPoint>]
 let main arguments =

@@ -67,4 +67,4 @@ let private all =
         ]
 
 [<EntryPoint>]
-let main arguments = runTestsWithCLIArgs [] arguments all
+let main arguments = runAll arguments all
