@@ -29,6 +29,8 @@ let isMethod (test: string) : bool = test.Contains '.'
 type Outcome =
     | Passed
     | Failed of test: string * output: string
+    /// The machine lacks something that the test needs, so the test says nothing about the mutant.
+    | Skipped of output: string
     /// The process crashed or hung, or no test has the name.
     | Broken of output: string
 
@@ -80,10 +82,16 @@ type Worker(suite: string, deadlineSeconds: int) =
         let failure =
             Regex.Match(output, @"^ +(?:\w+\.)+(\w+\.\w+).*\[FAIL\]", RegexOptions.Multiline)
 
-        if not (output.Contains "[END]") then Broken output
-        elif failure.Success then Failed(failure.Groups[1].Value, output)
-        elif output.EndsWith "[END] 0" && not (output.Contains "Total: 0") then Passed
-        else Broken output
+        if not (output.Contains "[END]") then
+            Broken output
+        elif failure.Success then
+            Failed(failure.Groups[1].Value, output)
+        elif Regex.IsMatch(output, @"Total: ([1-9]\d*), .* Skipped: \1,") then
+            Skipped output
+        elif output.EndsWith "[END] 0" && not (output.Contains "Total: 0") then
+            Passed
+        else
+            Broken output
 
     interface IDisposable with
         member _.Dispose() =
@@ -93,6 +101,7 @@ type Worker(suite: string, deadlineSeconds: int) =
 type Verdict =
     | Caught of test: string
     | Survived
+    | NotTried of reason: string
     | Unclear of reason: string
 
 /// A mutant is caught if a test passes without it, and fails with it right afterwards in the same process. The first of
@@ -102,10 +111,12 @@ let judge (worker: Worker) (trial: Trial) : Verdict =
         match worker.Run(0, [ test ]) with
         | Failed(_, output)
         | Broken output -> Unclear $"{test} does not pass without the mutant:\n{output}"
+        | Skipped output -> NotTried output
         | Passed ->
             match worker.Run(trial.Number, [ test ]) with
             | Failed _ -> Caught test
             | Passed -> Survived
+            | Skipped output -> NotTried output
             | Broken output -> Unclear $"{test} did not run to its end:\n{output}"
 
     match trial.Tests with
@@ -114,6 +125,7 @@ let judge (worker: Worker) (trial: Trial) : Verdict =
         match worker.Run(trial.Number, tests) with
         | Failed(test, _) -> tryTest test
         | Passed -> Survived
+        | Skipped output -> NotTried output
         | Broken output -> Unclear $"The tests did not run to their end:\n{output}"
 
 /// A mutant is caught if the model refuses a trace that was written with it. Whether the test passes plays no part.
@@ -149,6 +161,9 @@ let report (trial: Trial) (verdict: Verdict) (time: TimeSpan) : unit =
         match verdict with
         | Caught test -> "caught", if trial.Tests = [ test ] then "" else $" (by {test})"
         | Survived -> "SURVIVED", ""
+        | NotTried reason ->
+            "SKIPPED",
+            $"\nIts test has skipped itself. '.ci/install mutants' installs what the tests need.\n{reason}"
         | Unclear reason -> "UNCLEAR", $"\n{reason}"
 
     Console.WriteLine
@@ -177,7 +192,7 @@ let work (queue: ConcurrentQueue<Trial>) : int =
                     workers.Remove trial.Suite |> ignore
                     use fresh = new Worker(trial.Suite, deadlineSeconds = 30)
                     judge fresh trial
-                | caught -> caught
+                | final -> final
 
             report trial verdict watch.Elapsed
             missed <- missed + (if verdict.IsCaught then 0 else 1)

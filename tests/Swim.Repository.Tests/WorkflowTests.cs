@@ -19,4 +19,18 @@ public sealed class WorkflowTests
         Assert.Contains("release", stages);
         Assert.Equal(stages.Order(), run.Distinct().Order());
     }
+
+    /// <summary>Each job before a release begins in a new container, and a mutant can name any test but those in a browser.</summary>
+    [Fact]
+    public void The_stage_of_mutants_installs_what_the_long_tests_need()
+    {
+        Assert.Contains("postgresql", PackagesOf("long"));
+        Assert.Equal(["chromium"], PackagesOf("long").Except(PackagesOf("mutants")));
+
+        static string[] PackagesOf(string stage) =>
+            Regex
+                .Match(RepositoryFiles.Read(".ci", "install"), $@"\[{stage}\]='(.*)'")
+                .Groups[1]
+                .Value.Split(' ');
+    }
 }
