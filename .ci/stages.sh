@@ -1,8 +1,13 @@
 # shellcheck shell=bash
 # The stages of .ci/run, which sources this file. The function stage_job_faults is the stage job-faults.
+# A stage continues after a failed `step`, and stops at any other command that fails.
 
-# .ci/run sets these variables. $quick is empty with --full, $room is a temporary folder, and $engine names the model checker.
-declare quick room log engine
+# .ci/run sets these variables. $quick is empty with --full, $room is a temporary folder, $engine names the model checker, and $status
+# is the exit code of the last step.
+declare quick room engine status
+
+# The number of this day stays the same if a run passes midnight.
+today=$(($(date +%s) / 86400))
 
 stage_format() {
     step dotnet tool restore
@@ -13,7 +18,7 @@ stage_format() {
 stage_lint() {
     step .ci/lint
     step .ci/lint-test
-    step .ci/results-test
+    step .ci/run-test
 }
 
 stage_models() {
@@ -28,12 +33,20 @@ stage_models() {
 # This is the README's command, so a whole run calls it before anything else is built. With the analyzers, `build` need not compile
 # these projects again.
 stage_quick() {
-    RunAnalyzers=true step dotnet test Swim.sln | tee -a "$log"
+    RunAnalyzers=true test_step dotnet test Swim.sln
+
+    # If the build has failed, only an analyzer may have objected, and the tests can run without it.
+    if grep -qx quick "$room/again"; then test_step dotnet test Swim.sln; fi
 }
 
-# This builds the projects that no quick test needs.
+# This builds the projects that no quick test needs. The later stages run unless it fails without the analyzers too.
 stage_build() {
     step dotnet build Swim.sln
+    ((status == 0)) || dotnet build Swim.sln -p:IsImplicitlyTriggeredBuild=true -p:OptimizeImplicitlyTriggeredBuild=true
+}
+
+stage_releases() {
+    step dotnet fsi tests/Released/pack.fsx ${SWIM_RELEASES:+"$SWIM_RELEASES"}
 }
 
 stage_units() {
@@ -46,8 +59,53 @@ stage_pack() {
     "$room/swim/.ci/packages" pack "$PWD/artifacts/packages"
 }
 
+# Tests on real sockets mostly wait, and fail if they get the processor too late. So those suites run one at a time, and the
+# deterministic tests take the processor time that they leave.
 stage_long() {
-    step env SWIM_TESTS=long dotnet test Swim.sln --no-build | tee -a "$log"
+    local command=(env SWIM_TESTS=long dotnet test Swim.sln --no-build -m:1)
+    behind deterministic test_step "${command[@]}" -p:TestKind=deterministic
+    test_step "${command[@]}" -p:TestKind=sockets
+    finish deterministic
+}
+
+# run_tests SUITE[:TEST]...: this is no stage, but it has a row in the table.
+run_tests() {
+    local suite test filter arguments
+
+    for suite in $(printf '%s\n' "${@%%:*}" | sort -u); do
+        filter='' arguments=''
+
+        for test in "$@"; do
+            [[ $test == "$suite":* ]] || continue
+            test=${test#*:}
+            filter+="${filter:+|}FullyQualifiedName=$test"
+            arguments+=" \"${test//\"/\\\"}\""
+        done
+
+        if ! dotnet build "tests/$suite"; then
+            fail "$suite does not build"
+            printf '%s\n' "$@" | grep -E "^$suite(:|$)" >>"$room/again"
+        elif [ -z "$filter" ]; then
+            SWIM_TESTS=all test_step dotnet test "tests/$suite" --no-build -p:RunsAsProgram=true
+        elif grep -q IsExpectoSuite "tests/$suite"/*.?sproj; then
+            ExpectoArgs="--run$arguments" test_step dotnet test "tests/$suite" --no-build
+        else
+            test_step dotnet test "tests/$suite" --no-build -p:RunsAsProgram=true --filter "$filter"
+        fi
+    done
+}
+
+# Prints the version in SWIM_RELEASES, or else one between the oldest and the newest release. They take turns by the day.
+further_release() {
+    local versions
+    mapfile -t versions < <(find tests/Released -mindepth 1 -maxdepth 1 -name '[0-9]*' -printf '%f\n' | sort -V | sed '1d; $d')
+    echo "${SWIM_RELEASES:-${versions[$((today % ${#versions[@]}))]}}"
+}
+
+# With --full, the stage `long` has mixed all releases.
+stage_further_release() {
+    [ -n "$quick" ] || return 0
+    test_step env "SWIM_RELEASES=$(further_release)" dotnet test tests/Swim.Compatibility.Tests --no-build -p:RunsAsProgram=true
 }
 
 stage_net11() {
@@ -98,7 +156,7 @@ stage_packages() {
 
 stage_site() {
     step docs/build --no-build
-    step dotnet tests/Swim.AspNetCore.Tests/bin/Debug/net10.0/Swim.AspNetCore.Tests.dll -noColor -explicit only -class '*.SiteTests'
+    step dotnet tests/Swim.Browser.Tests/bin/Debug/net10.0/Swim.Browser.Tests.dll -noColor -explicit only -class '*.SiteTests'
 }
 
 # With --full, the commands of all pages run, including those that make the packages.
