@@ -186,10 +186,11 @@ async Task RegisterSeedsAsync()
             );
 }
 
-// Two members that never meet renew their rows. The first marks a job, and counts three removals from its cache. The rows stay when the members stop.
+// Two members that never meet renew their rows. The first marks a job, and counts three removals from its cache. The table is copied
+// while they run, because a member withdraws its marks when it stops.
 async Task RenewWitnessRowsAsync()
 {
-    var database = $"Data Source={Path.Combine(folder, "witness.sqlite")};Pooling=false";
+    var database = $"Data Source={Path.GetTempFileName()}";
     using var first = await StartServiceAsync(AddWitness);
     using var second = await StartServiceAsync(AddWitness);
 
@@ -214,6 +215,9 @@ async Task RenewWitnessRowsAsync()
         await Task.Delay(100);
     }
 
+    await using var copy = new SqliteCommand("VACUUM INTO @path", connection);
+    copy.Parameters.AddWithValue("@path", Path.Combine(folder, "witness.sqlite"));
+    await copy.ExecuteNonQueryAsync();
     await second.StopAsync();
     await first.StopAsync();
 

@@ -1,1 +1,0 @@
-<revocation version="1"><revocationDate>2027-01-03T12:53:06.4434815Z</revocationDate><key id="e81da369-e10b-4730-a3be-56d74db096da" /><reason>It has leaked.</reason></revocation>

@@ -1,0 +1,1 @@
+<revocation version="1"><revocationDate>2027-01-03T13:27:54.5278201Z</revocationDate><key id="e9b165b1-9835-4d03-945f-1d1f66a96cc2" /><reason>It has leaked.</reason></revocation>
