@@ -17,6 +17,22 @@ public sealed class EventAgeBytesTests
         new byte[1]
     ).WithAge(new(arrivedAt: 1000, atArrival: 58, AgeCarriage.Required));
 
+    /// <summary>Release 0.1.0-alpha.0.1369 writes and reads these bytes.</summary>
+    [Fact]
+    public void R17_11_the_age_follows_its_event_as_four_bytes_of_milliseconds()
+    {
+        const string Listing = """
+            0002                                                                 // two items
+            02 0000000000000007 00000001 01 0007 'restart'                       // the event
+            04 0a000001 1f0a 0000000000000005 0000 00  00                        // its owner and its content
+            03 0000000000000000 00000004 01 0008 'swim:age'                      // an answer with version 0
+            04 0a000001 1f0a 0000000000000005 0000 00  02010000                  // the same owner, and 258 ms
+            """;
+
+        GoldenBytes.AssertEqual(Listing, Write([Restart], uptime: 1200));
+        Assert.Equal(258, Assert.Single(Read(GoldenBytes.Parse(Listing), HostAt(100))).Age!.AtArrival);
+    }
+
     [Fact]
     public void R17_11_an_earlier_release_reads_the_age_as_an_answer_to_no_event()
     {

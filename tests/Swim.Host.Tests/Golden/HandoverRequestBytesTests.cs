@@ -3,8 +3,8 @@ using Swim.Core;
 namespace Swim.Host.Tests.Golden;
 
 /// <summary>
-/// The six requests of handovers and their replies, as release 0.1.0-alpha.0.1233 writes and reads them. Each listing is the content of
-/// a note <c>swim:handover</c>: its kind, its role, its number and its body.
+/// The six requests of handovers and their replies, as release 0.1.0-alpha.0.1233 writes and reads them, and what 0.1.0-alpha.0.1369 has
+/// added to them. Each listing is the content of a note <c>swim:handover</c>: its kind, its role, its number and its body.
 /// </summary>
 public sealed class HandoverRequestBytesTests
 {
@@ -17,6 +17,15 @@ public sealed class HandoverRequestBytesTests
         7,
         1,
         new byte[] { 1 }
+    );
+
+    private static readonly SharedItem<NodeIdentity> LongState = new(
+        SharedItemKind.State,
+        "b",
+        State.Owner,
+        9,
+        100,
+        Enumerable.Range(0, 100).Select(number => (byte)number).ToArray()
     );
 
     private readonly VirtualCluster _cluster = new();
@@ -133,6 +142,68 @@ public sealed class HandoverRequestBytesTests
         Assert.Equal(_peer.Identity, news.Records[0].Identity);
         GoldenBytes.AssertEqual($"05 02 {request.Number}", reply.Content);
         Assert.All([request, news, reply], note => Assert.Equal(PacketChannel.Stream, note.Channel));
+    }
+
+    [Theory]
+    [InlineData(nameof(LeaverSign.IsHandingOver), "01")]
+    [InlineData(nameof(LeaverSign.HasHandedOver), "02")]
+    public void Status_of_a_member_that_has_left_begins_with_its_sign(string sign, string expected)
+    {
+        var (request, _) = Exchange(HandoverRequest.StatusWith(Enum.Parse<LeaverSign>(sign)));
+
+        GoldenBytes.AssertEqual($"00 00 04030201 {expected} 00000000000000 00000000", request.Content);
+    }
+
+    [Fact]
+    public void Take_of_items_gets_their_count_and_a_bit_for_each_whose_content_is_wanted()
+    {
+        var (_, reply) = Exchange(new(HandoverKind.Take) { Items = [State, LongState.Notice] });
+
+        GoldenBytes.AssertEqual("02 02 04030201 0200 02", reply.Content);
+    }
+
+    [Fact]
+    public void Take_of_a_piece_has_the_kind_key_length_and_offset_of_its_item()
+    {
+        var pieces = ItemPieces.Split(_asker.Member, LongState, room: 140, _ => { }).ToList();
+        var (ignored, refusal) = Exchange(pieces[0]);
+        _peer.Do(() =>
+            _peer.Member.Instance.ApplyMany([LeaveOf(_asker.Identity)], false, _peer.Member.Runtime)
+        );
+        var (_, stored) = Exchange(pieces[0]);
+        var (last, complete) = Exchange(pieces[1]);
+
+        var piece = ignored.Items[1];
+        Assert.Equal(
+            (SharedItemKind.Answer, "swim:piece", State.Owner, 9UL),
+            (piece.Kind, piece.Key, piece.Owner, piece.Version)
+        );
+        GoldenBytes.AssertEqual("02 00 04030201 00", ignored.Content);
+        GoldenBytes.AssertEqual("01 0100 'b' 64000000 00000000 00 01 02", piece.Content.Span[..15]);
+        GoldenBytes.AssertEqual("01 0100 'b' 64000000 53000000 53 54 55", last.Items[1].Content.Span[..15]);
+        GoldenBytes.AssertEqual("02 02 04030201 00", refusal.Content);
+        GoldenBytes.AssertEqual("02 02 04030201 01", stored.Content);
+        GoldenBytes.AssertEqual("02 02 04030201 02", complete.Content);
+        Assert.True(_peer.Member.Snapshot.TryGetState("b", out var whole));
+        Assert.Equal(LongState.Content.ToArray(), whole.ToArray());
+    }
+
+    [Fact]
+    public void News_have_256_sums_and_get_notices_and_then_the_contents_that_they_name()
+    {
+        var sums = new ItemNews(_asker.Member, _ => { }).AddQuestion(new(HandoverKind.News), Number);
+        _peer.Do(() => _peer.Member.Instance.Adopt(LongState, _peer.Member.Runtime));
+
+        var (request, notices) = Exchange(sums);
+        var (_, contents) = Exchange(new(HandoverKind.News) { Items = [LongState.Notice] });
+
+        const int Range = 26;
+        var expected =
+            $"05 00 04030201 {new string('0', Range * 8)} ce5d5699 {new string('0', (255 - Range) * 8)}";
+        GoldenBytes.AssertEqual(expected, request.Content);
+        Assert.All([notices, contents], reply => GoldenBytes.AssertEqual("05 02 04030201", reply.Content));
+        Assert.Equal([("b", true)], notices.Items.Skip(1).Select(item => (item.Key, item.IsNotice)));
+        Assert.Equal([("b", false)], contents.Items.Skip(1).Select(item => (item.Key, item.IsNotice)));
     }
 
     private static MemberRecord<NodeIdentity> LeaveOf(NodeIdentity identity) =>
