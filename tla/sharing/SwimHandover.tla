@@ -9,14 +9,19 @@
 (* AloneAfter and LeaveTimeout outlast a stall, but a probe period does    *)
 (* not.                                                                    *)
 (*                                                                         *)
+(* A member without TCP gets a content only in pieces, which a member of   *)
+(* an earlier release does not send.  It then gives the value up.          *)
+(*                                                                         *)
 (* Member 1 begins alone, with one large value.                            *)
 EXTENDS SwimValues
 
 CONSTANTS
-    Node,     \* the members, from 1 on
-    Earlier,  \* those of an earlier release, which hand nothing over
-    Writes,   \* how many further writes there may be
-    Stalls    \* how often a member may stall
+    Node,       \* the members, from 1 on
+    Earlier,    \* those of an earlier release, which hand nothing over
+    Blocked,    \* those whose dials get no answer
+    Returning,  \* those that may rejoin after their leave
+    Writes,     \* how many further writes there may be
+    Stalls      \* how often a member may stall
 
 VARIABLES
     members,  \* the state of each member
@@ -27,7 +32,7 @@ VARIABLES
 
 vars == <<members, now, latest, stalled, stalls>>
 
-(* The phases that can follow a phase.  LifeTests compares Life.Become with this table. *)
+(* The phases that can follow a phase, without a rejoin.  LifeTests compares Life.Become with this table. *)
 PhasesAfter(phase) ==
     CASE phase = "off"     -> {"joining"}
       [] phase = "joining" -> {"ready", "left"}
@@ -40,6 +45,7 @@ NewMember ==
      store     |-> EmptyStore,
      requests  |-> {},          \* the notices whose contents it awaits, each with its sender
      hasSynced |-> FALSE,       \* whether a sync that counts for R17.7 is complete
+     wasReady  |-> FALSE,       \* for a member that may rejoin: whether it has left when it was ready
      confirmed |-> {},          \* the values that a successor has confirmed
      leaves    |-> {},          \* the members of whose leaves it knows
      isHeard   |-> FALSE,       \* whether a successor has confirmed these leaves
@@ -95,11 +101,14 @@ Gossip(sender, n, key) ==
     /\ sender \in Staying /\ n \in Staying
     /\ Becomes(n, Heard(members[n], sender, {members[sender].store.table[key]}))
 
+(* MissingItems.AskForPieces *)
+CanFetch(n, sender) == n \notin Blocked \/ sender \notin Staying \/ (sender \notin Earlier /\ On("pieces"))
+
 (* A member that has left answers no request, so the sync that made it counts no longer. *)
 Fetch(n, sender, key) ==
     LET request == [key |-> key, from |-> sender]
         me == [members[n] EXCEPT !.requests = @ \ {request}]
-    IN  /\ request \in members[n].requests
+    IN  /\ request \in members[n].requests /\ CanFetch(n, sender)
         /\ Becomes(n, IF sender \in Staying THEN [me EXCEPT !.store = Kept(@, {members[sender].store.table[key]})]
                       ELSE [me EXCEPT !.hasSynced = FALSE])
 
@@ -119,17 +128,34 @@ Sync(n, peer) ==
     /\ Becomes(n, [Heard(members[n], peer, ValuesOf(members[peer].store))
                       EXCEPT !.hasSynced = peer \in In({"ready"}) \/ ~On("readyPeer")])
 
+Rejoin(n) ==
+    /\ n \in In({"left"}) \cap Returning
+    /\ members' = [members EXCEPT ![n] = [Started(n) EXCEPT !.leaves = @ \ {n}, !.confirmed = {}, !.isHeard = FALSE,
+                                                            !.settled = IF members[n].wasReady THEN {} ELSE @]]
+    /\ UNCHANGED <<now, latest, stalled, stalls>>
+
 HasFetched(me) == me.hasSynced /\ (me.requests = {} \/ ~On("contents"))
 
-(* StateSources.AwaitsAny: a member that is only silent may come back. *)
-IsLast(n) == (IF On("silent") THEN Running ELSE Awake(Running)) = {n}
+(* StateSources.AwaitsAny: a member that is only silent may come back.  A *)
+(* member that has been ready has a state, and does not wait for that.    *)
+IsLast(n) ==
+    LET waits == On("silent") /\ ~(members[n].wasReady /\ On("ownState"))
+    IN  (IF waits THEN Running ELSE Awake(Staying) \cup In({"left"})) = {n}
+
+(* StateFetch.WaitsInVain: the senders answer, and cannot send what is missing. *)
+WaitsInVain(n) ==
+    /\ members[n].hasSynced
+    /\ \A request \in members[n].requests : request.from \notin stalled /\ ~CanFetch(n, request.from)
 
 (* Without the rule, a probe period without an item ends the wait. *)
 IsQuiet(n) == \E request \in members[n].requests : request.from \in stalled
 
+MayBeReady(n) ==
+    \/ HasFetched(members[n]) \/ IsLast(n) \/ (WaitsInVain(n) /\ On("inVain"))
+    \/ ~On("fetch") \/ (IsQuiet(n) /\ ~On("patience"))
+
 BecomeReady(n) ==
-    /\ n \in In({"joining"})
-    /\ HasFetched(members[n]) \/ IsLast(n) \/ ~On("fetch") \/ (IsQuiet(n) /\ ~On("patience"))
+    /\ n \in In({"joining"}) /\ MayBeReady(n)
     /\ Becomes(n, [members[n] EXCEPT !.phase = "ready", !.hasSynced = FALSE])
 
 -----------------------------------------------------------------------------
@@ -141,7 +167,8 @@ Leave(n) ==
     /\ n \in Staying
     /\ (IF n \in Earlier THEN In({"ready"}) ELSE Staying) \ {n} # {}
     /\ Becomes(n, [members[n] EXCEPT !.phase = "left", !.leaves = (IF On("departures") THEN @ ELSE {}) \cup {n},
-                                     !.requests = {}, !.hasSynced = FALSE, !.settled = {}])
+                                     !.requests = {}, !.hasSynced = FALSE, !.settled = {},
+                                     !.wasReady = @ \/ n \in In({"ready"}) \cap Returning])
 
 (* UnconfirmedData *)
 Unconfirmed(n) ==
@@ -193,7 +220,7 @@ Next ==
     \E n \in Node :
         \/ Resume(n)
         \/ /\ n \notin stalled
-           /\ \/ Start(n) \/ BecomeReady(n) \/ Leave(n) \/ End(n) \/ Stall(n)
+           /\ \/ Start(n) \/ BecomeReady(n) \/ Leave(n) \/ Rejoin(n) \/ End(n) \/ Stall(n)
               \/ \E key \in Key, isLarge \in BOOLEAN : Write(n, key, isLarge)
               \/ \E other \in Awake(Node) \ {n} :
                   \/ Sync(n, other) \/ HandOverLeaves(n, other)
@@ -212,6 +239,12 @@ AcknowledgedWritesSurvive ==
 (* A ready member has what the ready members had at its start. *)
 ReadyMembersHaveTheState ==
     \A n \in In({"ready"}) : \A value \in members[n].settled : ~Lacks(members[n].store, value)
+
+(* A joining member waits neither for contents that cannot come, nor for a *)
+(* silent member if it has a state of its own.                             *)
+NoWaitIsInVain ==
+    \A n \in Awake(In({"joining"})) :
+        (WaitsInVain(n) \/ (members[n].wasReady /\ Running \ {n} \subseteq stalled \cap Staying)) => MayBeReady(n)
 
 (* Some running member knows of each leave, and its gossip tells the others. *)
 StopsAreKnown ==

@@ -24,7 +24,7 @@ public sealed partial class SwimNode
     /// </summary>
     /// <remarks>
     /// Unlike <see cref="WaitUntilActiveAsync"/>, this also completes for a member that is alone.
-    /// It waits while the state keeps arriving, and ends with a warning in the log if nothing arrives for
+    /// It waits while the state keeps arriving, and ends with a warning in the log if the rest cannot come, or nothing arrives for
     /// <see cref="SwimNodeOptions.AloneAfter"/>. After <see cref="RejoinAsync"/>, it waits for the state again.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>

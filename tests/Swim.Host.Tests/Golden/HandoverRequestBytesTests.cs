@@ -91,6 +91,25 @@ public sealed class HandoverRequestBytesTests
     }
 
     [Fact]
+    public void Take_with_a_blank_gets_the_piece_of_that_place()
+    {
+        var blank = ItemPieces.AskFor(_asker.Member, State.Notice, room: 200, _ => { }).Single();
+
+        var (request, reply) = Exchange(blank);
+
+        GoldenBytes.AssertEqual("02 00 04030201 00", request.Content);
+        GoldenBytes.AssertEqual("01 0100 'a' 01000000 00000000 00", request.Items[1].Content.Span);
+        GoldenBytes.AssertEqual("02 02 04030201 01", reply.Content);
+        GoldenBytes.AssertEqual("01 0100 'a' 01000000 00000000 01", reply.Items[1].Content.Span);
+        Assert.Equal(("swim:blank", "swim:piece"), (request.Items[1].Key, reply.Items[1].Key));
+        Assert.All(
+            [request.Items[1], reply.Items[1]],
+            item =>
+                Assert.Equal((SharedItemKind.Answer, State.Owner, 7UL), (item.Kind, item.Owner, item.Version))
+        );
+    }
+
+    [Fact]
     public void Ages_have_keys_versions_and_remaining_times()
     {
         var (request, reply) = Exchange(AgeComparison.Request(_asker.Parts.Lifetimes, [State]));

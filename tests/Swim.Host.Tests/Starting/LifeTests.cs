@@ -27,7 +27,7 @@ public sealed class LifeTests
         Assert.Equal(legal, string.Join(' ', reached));
     }
 
-    /// <summary>The model has no rejoin, no Down and no crash, and its members meet a cluster.</summary>
+    /// <summary>The model's table has no rejoin, no Down and no crash, and its members meet a cluster.</summary>
     [Fact]
     public void R17_7_the_stages_follow_each_other_as_the_phases_of_the_model_do()
     {

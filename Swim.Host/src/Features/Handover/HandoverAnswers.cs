@@ -57,7 +57,11 @@ internal sealed class HandoverAnswers(
             HandoverKind.Ages => AgeComparison.Answer(lifetimes, request.Body.Span),
             HandoverKind.Take when packet.Items is [_, var piece] && ItemPieces.IsPiece(piece) =>
             [
-                (byte)pieces.Take(packet.Header.Source, piece),
+                (byte)TakePiece(packet.Header.Source, piece),
+            ],
+            HandoverKind.Take when packet.Items is [_, var blank] && ItemPieces.IsBlank(blank) =>
+            [
+                (byte)ItemPieces.Receipt.Taken,
             ],
             _ => [],
         };
@@ -84,6 +88,9 @@ internal sealed class HandoverAnswers(
         var data = member.Snapshot.Data;
         return item.IsNotice ? data.Lacks(item) || data.LacksContent(item) : data.Drops(item);
     }
+
+    private ItemPieces.Receipt TakePiece(NodeIdentity source, SharedItem<NodeIdentity> piece) =>
+        RecentLeaves.HasLeft(member, source) ? pieces.Take(source, piece) : ItemPieces.Receipt.Ignored;
 
     private void TakeRecords(ArraySegment<MemberRecord<NodeIdentity>> records)
     {
@@ -172,14 +179,21 @@ internal sealed class HandoverAnswers(
     }
 
     private SharedItem<NodeIdentity>[] ItemsFor(Packet<NodeIdentity> packet, HandoverNote request) =>
-        request.Kind == HandoverKind.News && packet.Channel == PacketChannel.Stream && !member.IsDefunct
-            ? ItemNews.Answer(
+        request.Kind switch
+        {
+            _ when member.IsDefunct => [],
+            HandoverKind.News when packet.Channel == PacketChannel.Stream => ItemNews.Answer(
                 member,
                 request,
                 packet.Items,
                 sender.RoomIn(PacketChannel.Stream, packet.Header.Source)
-            )
-            : [];
+            ),
+            HandoverKind.Take when packet.Items is [_, var blank] && ItemPieces.IsBlank(blank) => pieces.Fill(
+                packet.Header.Source,
+                blank
+            ),
+            _ => [],
+        };
 
     /// <summary>R17.3: the table keeps an answer under the member that has asked, and only a stream shows that the request is that member's.</summary>
     private void SendWaitingAnswer(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)

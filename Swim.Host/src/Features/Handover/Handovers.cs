@@ -8,8 +8,8 @@ namespace Swim.Host;
 /// <item>
 /// <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
 /// them from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>.
-/// <see cref="ContentRequests"/> paces the long ones, which are <see cref="MissingItems"/> until then, and
-/// <see cref="MetadataDoubt"/> says whether tags may still be missing.
+/// <see cref="ContentRequests"/> paces the long ones, which are <see cref="MissingItems"/> until then. Without a stream they come as
+/// <see cref="ItemPieces"/>. <see cref="MetadataDoubt"/> says whether tags may still be missing.
 /// </item>
 /// <item>
 /// <see cref="LeaveHandover"/> lets a member end when one that has not left has confirmed its leave and its items (R17.8). Each
@@ -53,12 +53,13 @@ internal sealed class Handovers
         RecentLeaves = new(member);
         Doubt = new(member);
         var contents = new ContentRequests(member, Sender);
+        var pieces = new ItemPieces(member);
         var changes = new RecentChanges(member, Sender);
         Joining = new JoinHandover(
             member,
             clock,
             Doubt,
-            () => new StateFetch(member, Sender, clock, contents, lifetimes, seeds)
+            wasReady => new StateFetch(member, Sender, clock, contents, pieces, lifetimes, seeds, wasReady)
         );
         Leaving = new(
             member,
@@ -76,7 +77,6 @@ internal sealed class Handovers
         );
         var news = new NewsRequests(member, Sender, Leaving);
         var calls = new SilentCalls(member, Sender, seeds, () => news.IsAnswered);
-        var pieces = new ItemPieces(member);
         var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, Joining);
         var copies = new AgelessCopies(member, Sender);
         var receiver = new HandoverReceiver(member, Sender, answers, contents, copies, Doubt)

@@ -5,13 +5,15 @@ namespace Swim.Host;
 /// <summary>
 /// R17.7: takes a member from <see cref="LifeStage.Fetching"/> to <see cref="LifeStage.Ready"/>, and ends the wait of its writes (R16.4). A
 /// <see cref="StateFetch"/> does the work. Writes wait for three probe periods. A member that may lack values stays Fetching while they keep
-/// arriving, and for <c>AloneAfter</c> beyond that, because an orchestrator stops the old instances when it is ready.
+/// arriving, and for <c>AloneAfter</c> beyond that, because an orchestrator stops the old instances when it is ready. It does not wait for
+/// what cannot come.
 /// </summary>
+/// <param name="createFetch">Gets whether the member has been ready before.</param>
 internal sealed class JoinHandover(
     HostedMember member,
     HandoverClock clock,
     MetadataDoubt doubt,
-    Func<StateFetch> createFetch
+    Func<bool, StateFetch> createFetch
 ) : Feature
 {
     /// <summary>The probe periods for a seed to answer, and as many for the states. After that a write is one in a partition.</summary>
@@ -25,6 +27,7 @@ internal sealed class JoinHandover(
 
     private StateFetch? _fetch;
     private volatile bool _awaitsSync;
+    private bool _wasReady;
     private long _beganAt;
     private HandoverTime _readyAt;
 
@@ -46,6 +49,8 @@ internal sealed class JoinHandover(
     /// <summary>Writes cannot run in the middle of a step, so a member that has nothing to fetch releases them in its next tick.</summary>
     public override void LifeChanged(Life before, Life after)
     {
+        _wasReady |= before.Stage == LifeStage.Ready;
+
         if (after.IsFetching && !before.IsFetching)
         {
             Begin();
@@ -68,11 +73,18 @@ internal sealed class JoinHandover(
 
     public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
     {
-        if (_fetch is { } fetch)
+        if (_fetch is not { } fetch)
         {
-            fetch.FollowSync();
-            DueAt = 0;
+            return;
         }
+
+        if (channel == PacketChannel.Stream)
+        {
+            fetch.NoteStream();
+        }
+
+        fetch.FollowSync();
+        DueAt = 0;
     }
 
     public void NoteOffered(Packet<NodeIdentity> packet) => _fetch?.NoteOffered(packet);
@@ -108,7 +120,7 @@ internal sealed class JoinHandover(
         }
         else if (
             fetch.StalledFor < Period
-            || (fetch.MayLackValues && fetch.StalledFor < member.Options.AloneAfter)
+            || (fetch.MayLackValues && fetch.StalledFor < member.Options.AloneAfter && !fetch.WaitsInVain())
         )
         {
             DueAt = member.Clock.After(Pace);
@@ -122,7 +134,7 @@ internal sealed class JoinHandover(
 
     private void Begin()
     {
-        _fetch = createFetch();
+        _fetch = createFetch(_wasReady);
         _awaitsSync = true;
         _beganAt = member.Clock.Now;
         doubt.Begin();

@@ -1,10 +1,31 @@
 namespace Swim.Host;
 
-/// <summary>The values and tags that the syncs of a joining member have named, and whose contents have not arrived.</summary>
-internal sealed class MissingItems(HostedMember member)
+/// <summary>
+/// R17.7: the values and tags that the syncs of a joining member have named, and whose contents have not arrived. While no stream brings
+/// contents, it asks for the values as <see cref="ItemPieces"/>. The sources take turns, and in its turn a source is asked for each value.
+/// </summary>
+internal sealed class MissingItems(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverClock clock,
+    ItemPieces pieces
+)
 {
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _values = [];
     private readonly Dictionary<NodeIdentity, SharedItem<NodeIdentity>> _tags = [];
+
+    // The sources that have no further pieces to give. The flag says whether one may still have values for a stream.
+    private readonly Dictionary<NodeIdentity, bool> _exhausted = [];
+    private long _piecesAt = member.Clock.After(member.Options.Config.ProbePeriod);
+    private HandoverTime _nextTurnAt;
+    private int _turns;
+    private Transfer? _turn;
+
+    // A stream brings the values in the order of their notices, so a turn begins at the other end.
+    private Stack<SharedItem<NodeIdentity>> _unasked = [];
+
+    // The value whose pieces are on their way; null once further requests for it are of no use.
+    private SharedItem<NodeIdentity>? _asked;
 
     /// <summary>A member whose table overflows cannot take further values, and its hint says so (R17.10).</summary>
     public bool HasValues => _values.Count > 0 && !member.Snapshot.DoesStateOverflow;
@@ -33,12 +54,126 @@ internal sealed class MissingItems(HostedMember member)
             _ => false,
         };
 
+    public void PostponePieces(TimeSpan time) => _piecesAt = member.Clock.After(time);
+
+    /// <summary>
+    /// Whether this source has given all that it can. A member of an earlier release needs a stream. If dials get no answer, a firewall is in the way,
+    /// while a refusal may come from a sidecar that is still starting.
+    /// </summary>
+    public bool HasAllOf(NodeIdentity source) =>
+        _exhausted.TryGetValue(source, out var needsStream)
+        && (!needsStream || member.Paths.IgnoresDials(source));
+
+    /// <summary>Continues the present turn, or begins the next.</summary>
+    public void AskForPieces(IEnumerable<NodeIdentity> sources)
+    {
+        if (!HasValues || member.Clock.Now < _piecesAt)
+        {
+            _turn = null;
+            return;
+        }
+
+        if (
+            _turn is null
+            && clock.HasReached(_nextTurnAt)
+            && sources.Where(member.Paths.PassesDatagrams).ToList() is [_, ..] choices
+        )
+        {
+            _turn = new(member, sender, clock, choices[_turns++ % choices.Count]);
+            _unasked = new(_values.Values);
+            AskForNext(_turn);
+        }
+
+        if (
+            _turn is { } turn
+            && IsActive(turn.Peer)
+            && clock.GetElapsedTime(turn.AdvancedAt) < member.Options.Config.ProbePeriod
+        )
+        {
+            turn.Advance();
+        }
+        else
+        {
+            _turn = null;
+        }
+    }
+
+    /// <summary>Returns whether the reply answers a request for a piece.</summary>
+    public bool Take(HandoverReply reply)
+    {
+        // The piece of a source that has left meanwhile would displace the item that this source is handing over.
+        if (_turn is not { } turn || !IsActive(turn.Peer) || !turn.Take(reply))
+        {
+            return false;
+        }
+
+        if (
+            reply.Items is [var piece]
+            && ItemPieces.IsPiece(piece)
+            && pieces.Take(turn.Peer, piece) == ItemPieces.Receipt.Taken
+        )
+        {
+            _exhausted.Remove(turn.Peer);
+
+            // Another version may be longer than the requests have covered.
+            if (ItemPieces.NoticeOf(piece) is { } sent && !sent.Equals(_asked))
+            {
+                _unasked.Push(_asked = sent);
+            }
+        }
+        else
+        {
+            _asked = null;
+        }
+
+        return true;
+    }
+
     /// <summary>Says what is missing, as a sentence for the log; null if nothing is.</summary>
     public string? Describe() =>
         HasValues
-            ? $"Values have not arrived ({_values.Count} in all, such as '{PrintableText.Of(_values.Keys.First())}'), and they need TCP"
+            ? $"Values have not arrived ({_values.Count} in all, such as '{PrintableText.Of(_values.Keys.First())}'), and they may need TCP"
         : Any ? $"The tags of {_tags.Keys.First(IsActive)} have not arrived, and they need TCP"
         : null;
+
+    private void AskForNext(Transfer turn)
+    {
+        while (_unasked.TryPop(out var notice))
+        {
+            if (member.Snapshot.Data.Lacks(notice))
+            {
+                _asked = notice;
+                var requests = ItemPieces.AskFor(member, notice, turn.DatagramRoom, NoteReceipt);
+
+                if (!requests.Any())
+                {
+                    EndTurn(turn.Peer, needsStream: true);
+                    return;
+                }
+
+                turn.Add(requests.TakeWhile(_ => _asked is not null));
+                turn.AddLater(() => AskForNext(turn));
+                return;
+            }
+        }
+
+        EndTurn(turn.Peer, needsStream: false);
+
+        void NoteReceipt(ItemPieces.Receipt receipt)
+        {
+            if (receipt == ItemPieces.Receipt.Ignored)
+            {
+                EndTurn(turn.Peer, needsStream: true);
+            }
+        }
+    }
+
+    private void EndTurn(NodeIdentity source, bool needsStream)
+    {
+        _exhausted[source] = needsStream;
+        _turn = null;
+        _nextTurnAt = clock.After(member.Options.Config.ProbeRtt);
+    }
 
     private bool IsActive(NodeIdentity other) =>
         other != member.Identity && member.Snapshot.StandingOf(other) == Standing.Active;

@@ -7,22 +7,32 @@ namespace Swim.Host;
 /// <para>
 /// The core syncs with the first member that answers, which may be joining itself. A sync counts if it began when its peer was ready, and if
 /// all members are new, for the oldest. That sync fixes what this member must have, so later writes do not prolong the wait. The fetch is complete
-/// once the contents of its notices and the ages of the values have arrived. Further syncs ask for the contents that did not.
+/// once the contents of its notices and the ages of the values have arrived. Further syncs ask for the contents that did not,
+/// and so does <see cref="MissingItems"/> in datagrams.
 /// </para>
 /// </summary>
+/// <param name="wasReady">Whether this member has been ready before.</param>
 internal sealed class StateFetch(
     HostedMember member,
     HandoverSender sender,
     HandoverClock clock,
     ContentRequests contents,
+    ItemPieces pieces,
     ILifetimes lifetimes,
-    Func<AskedSeeds> seeds
+    Func<AskedSeeds> seeds,
+    bool wasReady
 )
 {
     // Other contents of the same peer may keep arriving, and hide that one request was lost.
     private const int PeriodsOfLostRequest = 8;
 
-    private readonly MissingItems _missing = new(member);
+    // A sync falls back to datagrams within four probe periods (R16.3), so a member that lets twice that time pass has its syncs off.
+    private const int PeriodsWithoutSync = 8;
+
+    // So many joining members stand in for the ready ones, if none is left.
+    private const int MaxJoiningSources = 4;
+
+    private readonly MissingItems _missing = new(member, sender, clock, pieces);
     private readonly HandoverTime _beganAt = clock.Now;
     private readonly ulong _beganAtVersion = member.Clock.Generation;
     private long _advancedAt = member.Clock.Now;
@@ -30,13 +40,14 @@ internal sealed class StateFetch(
     private Transfer? _ages;
     private HandoverTime _retryAt;
     private int _attempts;
+    private bool _hasHeardSync;
     private bool _hasSyncThatCounts;
     private bool _hadItemsOfReady;
 
     // A seed that was still silent when this member took the cluster for a new one.
     private NodeIdentity? _silentSeed;
 
-    public StateSources Sources { get; } = new(member, sender, clock);
+    public StateSources Sources { get; } = new(member, sender, clock, wasReady);
 
     /// <summary>How long nothing has arrived that the fetch needs.</summary>
     public TimeSpan StalledFor => member.Clock.GetElapsedTime(_advancedAt);
@@ -47,21 +58,36 @@ internal sealed class StateFetch(
     /// <summary>Whether even short values may be missing.</summary>
     public bool AwaitsSync => !(_hasSyncThatCounts || _hadItemsOfReady);
 
+    /// <summary>The members from which it expects what is missing.</summary>
+    private IEnumerable<NodeIdentity> Expected =>
+        _hasSyncThatCounts && Sources.AreAllJoining ? Sources.Joining.Take(MaxJoiningSources) : Sources.Ready;
+
     public void Take(HandoverReply reply)
     {
         if (_ages?.Take(reply) == true)
         {
             NoteProgress();
         }
-        else
+        else if (!_missing.Take(reply))
         {
             Sources.Take(reply);
+        }
+    }
+
+    /// <summary>Notes that the present packet came over a stream. If it has advanced the fetch, that stream is preferred, because it is faster than pieces.</summary>
+    public void NoteStream()
+    {
+        if (StalledFor == TimeSpan.Zero)
+        {
+            _missing.PostponePieces(PeriodsOfLostRequest * member.Options.Config.ProbePeriod);
         }
     }
 
     /// <summary>Notes a packet of a sync or of a handover, before the core takes it.</summary>
     public void NoteOffered(Packet<NodeIdentity> packet)
     {
+        _hasHeardSync |= packet.Header.Kind == MessageKind.SyncRecords;
+
         if (
             packet.Header.Kind == MessageKind.SyncRecords
             && _latest?.Peer == packet.Header.Source
@@ -133,14 +159,41 @@ internal sealed class StateFetch(
             return TryCompareAges();
         }
 
-        if (!_hasSyncThatCounts)
+        if (_hasSyncThatCounts)
+        {
+            _missing.AskForPieces(Expected);
+        }
+        else
         {
             _latest?.Advance();
+        }
+
+        if (MayLackValues && StalledFor >= member.Options.Config.ProbeRtt)
+        {
+            Sources.Call(Expected);
         }
 
         Sources.Ask(_latest?.Peer, needsAlternatives: _attempts > 1);
         SyncAgain();
         return HasNoSource();
+    }
+
+    /// <summary>
+    /// Returns whether its sources keep answering, and still bring nothing. <c>AloneAfter</c> is the time for members that are silent, so a
+    /// longer one does not prolong this wait.
+    /// </summary>
+    public bool WaitsInVain()
+    {
+        var sources = Expected.ToList();
+        var period = member.Options.Config.ProbePeriod;
+        var patience =
+            !_hasHeardSync ? PeriodsWithoutSync * period
+            : sources.TrueForAll(_missing.HasAllOf) ? JoinHandover.PatiencePeriods * period
+            : SwimNodeOptions.DefaultAloneAfter;
+        return StalledFor >= patience
+            && sources.Count > 0
+            && sources.TrueForAll(source => Sources.HasAnsweredFor(source, patience))
+            && !Sources.AwaitsAny(_missing.HasValues);
     }
 
     /// <summary>Says what is missing at the end of the fetch, as a sentence for the log; null if there is no sign of a gap.</summary>

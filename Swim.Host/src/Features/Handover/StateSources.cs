@@ -4,9 +4,16 @@ namespace Swim.Host;
 /// R17.7: what a joining member knows of the members that could give it the state. It asks who is ready. A member that is no longer active may
 /// still be a source, because a silent one may come back, and one that has left may be handing its items over.
 /// </summary>
-internal sealed class StateSources(HostedMember member, HandoverSender sender, HandoverClock clock)
+/// <param name="wasReady">Whether this member has been ready before, and so has a state of its own.</param>
+internal sealed class StateSources(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverClock clock,
+    bool wasReady
+)
 {
     private const int AskedInTurn = 4;
+    private const int CallsInPeriod = 4;
 
     // After a failed sync, the member looks for so many ready members to choose from.
     private const int Alternatives = 3;
@@ -20,12 +27,16 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
     private readonly Dictionary<NodeIdentity, (HandoverTime Since, ulong? Digest)> _ready = [];
     private readonly HashSet<NodeIdentity> _joining = [];
 
+    // For each member, the first and the latest of its answers that have followed each other within a probe period.
+    private readonly Dictionary<NodeIdentity, (HandoverTime First, HandoverTime Latest)> _answers = [];
+
     // The members that were active during the fetch and are not any more, with the time of that change.
     private readonly Dictionary<NodeIdentity, HandoverTime> _gone = [];
     private readonly HashSet<NodeIdentity> _ended = [];
     private readonly Dictionary<NodeIdentity, LeaverSign> _signs = [];
     private readonly uint _number = sender.DrawNumber();
     private HandoverTime _askAt;
+    private HandoverTime _callAt;
     private HandoverTime _checkAt;
     private int _questions;
 
@@ -55,6 +66,10 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
     public bool WasReadyAt(NodeIdentity other, HandoverTime time) =>
         _ready.TryGetValue(other, out var ready) && ready.Since <= time;
 
+    /// <summary>Whether this member has answered its calls for so long, and so was neither paused nor cut off in that time.</summary>
+    public bool HasAnsweredFor(NodeIdentity other, TimeSpan time) =>
+        RecentAnswersOf(other) is { } answers && answers.Latest >= answers.First + time;
+
     public NodeIdentity? FindOldest() =>
         member.Snapshot.Members is { Count: > 0 } others
             ? others
@@ -68,6 +83,8 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
         {
             return;
         }
+
+        _answers[reply.Sender] = (RecentAnswersOf(reply.Sender)?.First ?? clock.Now, clock.Now);
 
         if (reply.Role == HandoverRole.Joining)
         {
@@ -121,6 +138,22 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
         _askAt = clock.After(_questions * FirstPause);
     }
 
+    /// <summary>Asks these members whether they are still there.</summary>
+    public void Call(IEnumerable<NodeIdentity> others)
+    {
+        if (!clock.HasReached(_callAt))
+        {
+            return;
+        }
+
+        _callAt = clock.After(member.Options.Config.ProbePeriod / CallsInPeriod);
+
+        foreach (var other in others)
+        {
+            sender.Send(other, _number, HandoverRequest.Status);
+        }
+    }
+
     /// <summary>Returns whether a member that is no longer active may still bring items, and checks whether such members have ended.</summary>
     /// <param name="lacksValues">Whether values are known to be missing. An earlier release does not say that it is handing over.</param>
     public bool AwaitsAny(bool lacksValues) =>
@@ -142,11 +175,18 @@ internal sealed class StateSources(HostedMember member, HandoverSender sender, H
 
     private Standing StandingOf(NodeIdentity other) => member.Snapshot.StandingOf(other);
 
+    private (HandoverTime First, HandoverTime Latest)? RecentAnswersOf(NodeIdentity other) =>
+        _answers.TryGetValue(other, out var answers)
+        && clock.GetElapsedTime(answers.Latest) <= member.Options.Config.ProbePeriod
+            ? answers
+            : null;
+
     private bool MayBringItems(NodeIdentity other, bool lacksValues)
     {
         if (!RecentLeaves.HasLeft(member, other))
         {
-            return StandingOf(other) == Standing.Silent && !IsJoining(other);
+            // A member with a state of its own is in the same position as any member whose peers have failed.
+            return !wasReady && StandingOf(other) == Standing.Silent && !IsJoining(other);
         }
 
         // Gossip can bring a leave before the sign of its member.

@@ -13,6 +13,9 @@ public sealed class FailedStreamTests : PathTest
         var all = Cluster.Form(2);
         all[0].SetState("long", new byte[2000]);
         Cluster.Run(5);
+
+        // Like members of an earlier release, they send no pieces, so the value needs a stream.
+        Array.ForEach(all, one => one.Member.Instance.Tap = null);
         var next = Cluster.Start(null, all);
         (next.RejectsTcp, Cluster.Network.HasStreams) = (isRefused, isRefused);
         Cluster.Run(6);

@@ -33,6 +33,45 @@ public sealed class HandoverFuzzTests
     public void R17_8_damaged_pieces_are_refused_or_make_an_item_within_the_limits() =>
         RandomRuns.Play(1, 3, PlayPieces);
 
+    [Fact]
+    public void R18_4_no_blank_harms_a_member_or_gets_a_longer_reply() => RandomRuns.Play(1, 3, PlayBlanks);
+
+    private static void PlayBlanks(int randomSeed)
+    {
+        var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };
+        var (member, stranger) = (cluster.Start(), cluster.Start(Defaults with { Streams = false }));
+
+        // The owner of the value takes more bytes than that of the blanks.
+        var owner = new NodeIdentity(IPEndPoint.Parse("[fd00::1]:7946"), 1);
+        SharedItem<NodeIdentity> value = new(SharedItemKind.State, "key", owner, 1, 3000, new byte[3000]);
+        member.Do(() => member.Member.Instance.Adopt(value, member.Member.Runtime));
+        SharedItem<NodeIdentity> notice = new(SharedItemKind.State, "key", member.Identity, 1, 5000, default);
+        var valid = ItemPieces.AskFor(stranger.Member, notice, room: 300, _ => { }).ToArray();
+        List<int> lengths = [];
+        var pieces = 0;
+        cluster.Tap = (_, _, datagram) => lengths.Add(datagram.Length);
+
+        for (var count = 0; count < 300; count++)
+        {
+            var request = cluster.Draw(valid);
+            var blank = request.Items[0];
+            var bytes = blank.Content.ToArray();
+            bytes = count % 2 == 0 ? bytes : [.. Damage.OfAny([bytes], cluster.Random).Take(1000)];
+            request = request with
+            {
+                Items = [new(blank.Kind, blank.Key, blank.Owner, 1, bytes.Length, bytes)],
+            };
+            lengths.Clear();
+            stranger.Do(() => stranger.Parts.Handovers.Sender.Send(member.Identity, 1, request));
+            cluster.Run(0.05);
+
+            Assert.InRange(lengths.Skip(1).Sum(), 1, lengths[0]);
+            pieces += lengths[1] > 300 ? 1 : 0;
+        }
+
+        Assert.InRange(pieces, 50, 300);
+    }
+
     private static void PlayPieces(int randomSeed)
     {
         var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };

@@ -87,11 +87,12 @@ public sealed class JoinHandoverTests
     }
 
     [Fact]
-    public void R17_7_a_member_without_TCP_gives_a_long_value_up_after_AloneAfter_and_names_it()
+    public void R17_7_a_member_gives_a_long_value_of_an_earlier_release_up_after_AloneAfter_and_names_it()
     {
         var first = _cluster.Start();
         first.SetState("key", new byte[2000]);
-        _cluster.Network.HasStreams = false;
+        first.Member.Instance.Tap = null;
+        first.RejectsTcp = true;
         var second = _cluster.Start(Defaults with { AloneAfter = TimeSpan.FromSeconds(10) }, first);
 
         // Short values keep arriving, which is no progress.

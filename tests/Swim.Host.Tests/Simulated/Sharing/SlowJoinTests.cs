@@ -54,14 +54,30 @@ public sealed class SlowJoinTests
     }
 
     [Fact]
-    public void R17_7_a_sidecar_that_starts_late_delays_the_readiness_by_its_time()
+    public void R17_7_a_sidecar_that_starts_late_costs_no_value()
     {
         var next = _cluster.Add(Defaults, _old);
         next.RejectsTcp = true;
         next.Start();
         _cluster.After(6, () => next.RejectsTcp = false);
 
-        Assert.InRange(AssertReadyWithAll(next, within: 9), 6, 9);
+        AssertReadyWithAll(next, within: 9);
+    }
+
+    [Theory]
+    [InlineData(6)]
+    [InlineData(25)]
+    public void R17_7_beside_an_earlier_release_a_sidecar_that_starts_late_delays_the_readiness_by_its_time(
+        double seconds
+    )
+    {
+        _old.Member.Instance.Tap = null;
+        var next = _cluster.Add(Defaults, _old);
+        next.RejectsTcp = true;
+        next.Start();
+        _cluster.After(seconds, () => next.RejectsTcp = false);
+
+        Assert.InRange(AssertReadyWithAll(next, within: seconds + 3), seconds, seconds + 3);
     }
 
     [Theory]
