@@ -11,6 +11,9 @@ internal interface ITestHost
     /// <summary>Whether this snapshot of the member has the present metadata, with the whole offer, of all hosts that it is sure to meet.</summary>
     bool KnowsAllHosts(SwimSnapshot<NodeIdentity> snapshot);
 
+    /// <summary>Notes that the member has work which begins only when time passes, so that a clock that stands still is worth a warning.</summary>
+    void NeedTime();
+
     /// <summary>Has the test's clock wait for code of the application, until <see cref="ReleaseClock"/> or for two seconds.</summary>
     /// <param name="work">Any object that stands for that code.</param>
     void HoldClock(object work);

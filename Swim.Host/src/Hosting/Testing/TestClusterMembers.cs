@@ -30,6 +30,9 @@ internal sealed class TestClusterMembers
             && peers.TrueForAll(peer => Knows(snapshot, peer.Node!))
         );
 
+    public List<TestMember> RunningOf(string name, string clusterName) =>
+        Running.FindAll(member => member.Name == name && member.Node!.Options.ClusterName == clusterName);
+
     /// <summary>The key of the members that were added under this name.</summary>
     public SwimKey KeyOf(string name)
     {
@@ -126,9 +129,6 @@ internal sealed class TestClusterMembers
                 is { Streams: true, Config.Syncs: true, AllowedNetworks.Count: 0, Keys: [var key, ..] }
             && key.Id == KeyOf(name).Id
         );
-
-    private List<TestMember> RunningOf(string name, string clusterName) =>
-        Running.FindAll(member => member.Name == name && member.Node!.Options.ClusterName == clusterName);
 
     private List<TestMember> PeersOf(TestMember member) =>
         RunningOf(member.Name, member.Node!.Options.ClusterName)

@@ -18,6 +18,13 @@ internal sealed class TestMember(
     public const string ClockAdvice =
         "This test host has its own TimeProvider, and Swim uses that clock too. While it stands still, members may not meet, and no job begins. Create the test cluster as new SwimTestCluster { AdvanceClock = clock.Advance }, and let time pass with its AdvanceAsync.";
 
+    private readonly Lock _lock = new();
+    private long _startedAt;
+    private bool _needsTime;
+
+    // The node whose log is still to get the advice.
+    private SwimNode? _unadvised;
+
     public string Name => name;
 
     /// <summary>Null until it has started.</summary>
@@ -31,16 +38,30 @@ internal sealed class TestMember(
 
     public SwimNode Start(SwimNodeOptions options, NodeStarter start)
     {
-        var before = options.TimeProvider.GetTimestamp();
+        _startedAt = options.TimeProvider.GetTimestamp();
         var node = all.Start(this, options, start);
-        HasStoppedClock = time is null && options.TimeProvider.GetTimestamp() == before;
+        HasStoppedClock = time is null && options.TimeProvider.GetTimestamp() == _startedAt;
 
-        if (HasStoppedClock)
+        lock (_lock)
         {
-            Log.DoubtfulSetting(node.Logger, ClockAdvice);
+            _unadvised = HasStoppedClock ? node : null;
+            _needsTime |= node.Options.Seeds.Count + node.Options.SeedProviders.Count > 0;
+            AdviseOfClock();
         }
 
+        all.RunningOf(name, options.ClusterName)
+            .FindAll(other => other != this)
+            .ForEach(other => other.NeedTime());
         return node;
+    }
+
+    public void NeedTime()
+    {
+        lock (_lock)
+        {
+            _needsTime = true;
+            AdviseOfClock();
+        }
     }
 
     public Task CrashAsync(CancellationToken cancellationToken) => crash(cancellationToken);
@@ -56,4 +77,23 @@ internal sealed class TestMember(
     public void ReleaseClock(object work) => time?.Pending.End(work);
 
     public void SlowClock() => time?.Slow();
+
+    /// <summary>A clock that has moved since the start is advanced by the test itself.</summary>
+    private void AdviseOfClock()
+    {
+        if (!_needsTime || _unadvised is not { } node)
+        {
+            return;
+        }
+
+        _unadvised = null;
+
+        if (
+            node.Options.TimeProvider.GetTimestamp() == _startedAt
+            && !node.Context.Checks.IsAcknowledged(ProductionCheck.DoubtfulSetting.Id)
+        )
+        {
+            Log.DoubtfulSetting(node.Logger, ClockAdvice);
+        }
+    }
 }

@@ -67,8 +67,11 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         new(View, _obstacle ?? View.OfferRefusal?.Reason, TimeSpan.FromTicks(Now.Ticks), Now.TimeOfDay);
 
     /// <summary>Runs a job until its member stops.</summary>
-    public static ExtensionDriver<JobRunner> Attach(IMemberContext member, JobSetup setup) =>
-        member.Attach(effects => new JobRunner(effects, setup), clock: setup.Clock);
+    public static ExtensionDriver<JobRunner> Attach(IMemberContext member, JobSetup setup)
+    {
+        member.TestHost?.NeedTime();
+        return member.Attach(effects => new JobRunner(effects, setup), clock: setup.Clock);
+    }
 
     /// <summary>Runs a job until it is cancelled or its member stops, and ends after the job has.</summary>
     public static async Task RunAsync(IMemberContext member, JobSetup setup, CancellationToken stop)

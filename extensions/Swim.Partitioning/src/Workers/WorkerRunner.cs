@@ -54,8 +54,11 @@ internal sealed class WorkerRunner : LeasedExtension
         _readers is null ? [] : _groups.Select(group => group.Lease).Append(_readers.Lease);
 
     /// <summary>Runs the workers until their member stops.</summary>
-    public static ExtensionDriver<WorkerRunner> Attach(IMemberContext member, WorkerSetup setup) =>
-        member.Attach(effects => new WorkerRunner(effects, setup), clock: setup.Clock);
+    public static ExtensionDriver<WorkerRunner> Attach(IMemberContext member, WorkerSetup setup)
+    {
+        member.TestHost?.NeedTime();
+        return member.Attach(effects => new WorkerRunner(effects, setup), clock: setup.Clock);
+    }
 
     /// <summary>The member that holds the lease of a key; null if none is known. Any thread may call it.</summary>
     public NodeIdentity? HolderOf(string key) =>
