@@ -1,7 +1,7 @@
 namespace Swim.Caching.Tests.Simulated;
 
 /// <summary>R21.1 to R21.5, R24.4: caches in the fault simulation.</summary>
-public sealed class CacheSimulationTests() : SimulationTests(Simulator, seeds: 25)
+public sealed class CacheSimulationTests() : SimulationTests(Simulator, FixedSeeds.Caches)
 {
     private static readonly Simulator Simulator = new(run => new CacheWorkload(run));
 

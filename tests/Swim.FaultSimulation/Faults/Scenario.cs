@@ -255,6 +255,19 @@ internal sealed record Scenario(
         return this with { Faults = [ahead, .. Faults] };
     }
 
+    /// <summary>Returns this scenario with one fault of this kind in place of its faults, and with a cluster in which that fault has an effect.</summary>
+    public Scenario WithOnly(FaultKind kind)
+    {
+        var seconds = new Random(Faults[0].RandomSeed).Draw(kind.Durations);
+        var needsThree = kind == ProcessFaults.ScaleIn || kind == LinkFaults.Bridge;
+        return this with
+        {
+            Size = needsThree ? Math.Max(Size, 3) : Size,
+            HasWitness = HasWitness || DatabaseFaults.All.Contains(kind),
+            Faults = [Faults[0] with { Kind = kind, Seconds = seconds }],
+        };
+    }
+
     /// <summary>The same scenario with only the faults of these numbers.</summary>
     public Scenario With(IEnumerable<int> numbers) =>
         this with

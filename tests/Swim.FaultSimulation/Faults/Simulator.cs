@@ -21,11 +21,11 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
     /// <summary>Whether each schedule is changed so that it keeps the premises of one of the workloads' guarantees.</summary>
     public bool KeepsPremises { get; init; }
 
-    public Simulator Of(RunKind kind) =>
+    public Simulator Of(RunKind kind, FixedSeeds seeds) =>
         new(workloads)
         {
             IsStrict = IsStrict,
-            Scenarios = randomSeed => Scenario.Of(kind, randomSeed),
+            Scenarios = randomSeed => seeds.ScenarioOf(kind, randomSeed),
             Adapt = Adapt,
             KeepsPremises = kind == RunKind.KeptPremises,
         };

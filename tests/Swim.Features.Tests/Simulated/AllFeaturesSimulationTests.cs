@@ -1,7 +1,7 @@
 namespace Swim.Features.Tests;
 
 /// <summary>All features in the same processes, where they share the messenger and its threads.</summary>
-public sealed class AllFeaturesSimulationTests() : SimulationTests(Simulator, seeds: 2)
+public sealed class AllFeaturesSimulationTests() : SimulationTests(Simulator, FixedSeeds.AllFeatures)
 {
     private static readonly Simulator Simulator = new(
         run => new JobWorkload(run),

@@ -1,7 +1,7 @@
 namespace Swim.Features.Tests;
 
 /// <summary>Membership, shared data and the rotation of keys in the fault simulation.</summary>
-public sealed class MembershipSimulationTests() : SimulationTests(Simulator, seeds: 10)
+public sealed class MembershipSimulationTests() : SimulationTests(Simulator, FixedSeeds.Membership)
 {
     private static readonly Simulator Simulator = new(run => new MembershipWorkload(run));
 

@@ -26,6 +26,37 @@ public sealed class SimulatorTests
     }
 
     [Fact]
+    public void The_fixed_seeds_of_the_features_together_play_every_kind_of_fault_alone()
+    {
+        // A third of the runs of the shared state have a wrong clock beside their fault.
+        var played = FixedSeeds.All.Except([FixedSeeds.State]).SelectMany(KindsPlayedAlone);
+
+        Assert.Empty(FaultKind.All.Concat(Disturbances.All).Except(played));
+    }
+
+    [Fact]
+    public void Each_feature_begins_at_another_kind_of_fault_and_repeats_none()
+    {
+        Assert.Distinct(FixedSeeds.All.Select(seeds => KindsPlayedAlone(seeds).First()));
+        Assert.All(FixedSeeds.All, seeds => Assert.Distinct(KindsPlayedAlone(seeds)));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void Every_kind_of_fault_begins_when_it_has_its_turn()
+    {
+        foreach (var kind in FixedSeeds.Kinds)
+        {
+            var scenario = new FixedSeeds(1, kind).ScenarioOf(RunKind.SingleFault, 1);
+            var run = new FaultRun(scenario with { Faults = [scenario.Faults[0] with { Seconds = 8 }] });
+
+            run.Play();
+
+            Assert.Equal(kind, run.OnlyFault?.Kind);
+        }
+    }
+
+    [Fact]
     public void A_disturbed_day_has_one_disturbance_and_every_kind_is_drawn()
     {
         var drawn = Enumerable
@@ -120,6 +151,13 @@ public sealed class SimulatorTests
 
         int CountErrors(VirtualMachine to) => Enumerable.Range(0, 20).Count(_ => machine.Icmp.TrySend(to));
     }
+
+    private static IEnumerable<FaultKind> KindsPlayedAlone(FixedSeeds seeds) =>
+        Enumerable
+            .Range(1, seeds.Count)
+            .Select(seed => new Simulator().Of(RunKind.SingleFault, seeds).ScenarioOf(seed))
+            .Where(scenario => !scenario.IsOrdinaryDay)
+            .Select(scenario => Assert.Single(scenario.Faults).Kind);
 
     private sealed class FailsAtPauseAfterCrash(FaultRun run) : Workload(run)
     {

@@ -4,7 +4,7 @@ namespace Swim.Features.Tests;
 /// R25: strict instances in the fault simulation. They meet the same faults as the others, but their guarantees hold in spite of a firewall,
 /// a reused address or a long partition.
 /// </summary>
-public sealed class StrictJobSimulationTests() : SimulationTests(Simulator, seeds: 12)
+public sealed class StrictJobSimulationTests() : SimulationTests(Simulator, FixedSeeds.StrictJobs)
 {
     private static readonly Simulator Simulator = new(run => new JobWorkload(run)) { IsStrict = true };
 
@@ -14,7 +14,7 @@ public sealed class StrictJobSimulationTests() : SimulationTests(Simulator, seed
 }
 
 /// <inheritdoc cref="StrictJobSimulationTests"/>
-public sealed class StrictWorkerSimulationTests() : SimulationTests(Simulator, seeds: 2)
+public sealed class StrictWorkerSimulationTests() : SimulationTests(Simulator, FixedSeeds.StrictWorkers)
 {
     private static readonly Simulator Simulator = new(run => new WorkerWorkload(run))
     {
@@ -24,7 +24,7 @@ public sealed class StrictWorkerSimulationTests() : SimulationTests(Simulator, s
 }
 
 /// <inheritdoc cref="StrictJobSimulationTests"/>
-public sealed class StrictCacheSimulationTests() : SimulationTests(Simulator, seeds: 8)
+public sealed class StrictCacheSimulationTests() : SimulationTests(Simulator, FixedSeeds.StrictCaches)
 {
     private static readonly Simulator Simulator = new(run => new CacheWorkload(run)) { IsStrict = true };
 

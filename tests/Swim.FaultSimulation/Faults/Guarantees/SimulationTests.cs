@@ -6,11 +6,12 @@ namespace Swim.FaultSimulation;
 public abstract class SimulationTests
 {
     private readonly Simulator _simulator;
-    private readonly int _seeds;
+    private readonly FixedSeeds _seeds;
 
     /// <param name="simulator">It has the feature's workload.</param>
-    /// <param name="seeds">How many random seeds each test plays.</param>
-    internal SimulationTests(Simulator simulator, int seeds) => (_simulator, _seeds) = (simulator, seeds);
+    /// <param name="seeds">The random seeds that each test plays.</param>
+    internal SimulationTests(Simulator simulator, FixedSeeds seeds) =>
+        (_simulator, _seeds) = (simulator, seeds);
 
     [Fact, Trait("Tier", "Long")]
     public void Guarantees_and_times_hold_in_single_faults() => Play(RunKind.SingleFault);
@@ -22,5 +23,5 @@ public abstract class SimulationTests
     public void The_feature_recovers_from_any_faults() => Play(RunKind.AnyFaults);
 
     private void Play(RunKind kind, [CallerMemberName] string test = "") =>
-        _simulator.Of(kind).Play(1, _seeds, $"{GetType().Name}.{test}");
+        _simulator.Of(kind, _seeds).Play(1, _seeds.Count, $"{GetType().Name}.{test}");
 }

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Simulated;
 
 /// <summary>Messages in the fault simulation.</summary>
-public sealed class MessageSimulationTests() : SimulationTests(Simulator, seeds: 30)
+public sealed class MessageSimulationTests() : SimulationTests(Simulator, FixedSeeds.Messages)
 {
     private static readonly Simulator Simulator = new(run => new MessageWorkload(run));
     private static readonly Simulator Disturbed = new(run => new MessageWorkload(run))

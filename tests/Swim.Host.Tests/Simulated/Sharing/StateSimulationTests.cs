@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Simulated.Sharing;
 
 /// <summary>The guarantee of the shared state in the fault simulation. A write may be lost only by what has happened to the members that had it.</summary>
-public sealed class StateSimulationTests() : SimulationTests(Simulator, seeds: 35)
+public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSeeds.State)
 {
     private static readonly Simulator Lifecycle = new(WithoutBulk)
     {

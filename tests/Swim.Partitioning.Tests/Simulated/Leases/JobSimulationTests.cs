@@ -1,7 +1,7 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.1 to R22.7, R24.2: a job with a lease in the fault simulation.</summary>
-public sealed class JobSimulationTests() : SimulationTests(Simulator, seeds: 40)
+public sealed class JobSimulationTests() : SimulationTests(Simulator, FixedSeeds.Jobs)
 {
     private static readonly Simulator Simulator = new(run => new JobWorkload(run));
 

@@ -1,7 +1,7 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.14: keyed workers in the fault simulation.</summary>
-public sealed class WorkerSimulationTests() : SimulationTests(Simulator, seeds: 4)
+public sealed class WorkerSimulationTests() : SimulationTests(Simulator, FixedSeeds.Workers)
 {
     private static readonly Simulator Simulator = new(run => new WorkerWorkload(run))
     {

@@ -1,7 +1,7 @@
 namespace Swim.Web.Tests.Simulated;
 
 /// <summary>The key rings of two applications in the fault simulation.</summary>
-public sealed class KeyRingSimulationTests() : SimulationTests(Simulator, seeds: 25)
+public sealed class KeyRingSimulationTests() : SimulationTests(Simulator, FixedSeeds.KeyRings)
 {
     private static readonly Simulator Simulator = new(run => new KeyRingWorkload(run));
 

@@ -3,7 +3,7 @@ using Swim.Web;
 namespace Swim.Web.Tests.Simulated;
 
 /// <summary>R28: presence in the fault simulation.</summary>
-public sealed class PresenceSimulationTests() : SimulationTests(Simulator, seeds: 22)
+public sealed class PresenceSimulationTests() : SimulationTests(Simulator, FixedSeeds.Presence)
 {
     private static readonly Simulator Simulator = new(run => new PresenceWorkload(run));
 

@@ -1,7 +1,7 @@
 namespace Swim.Web.Tests.Simulated;
 
 /// <summary>R27.1, R27.3, R27.4, R27.5: rate limits in the fault simulation.</summary>
-public sealed class LimitSimulationTests() : SimulationTests(Simulator, seeds: 18)
+public sealed class LimitSimulationTests() : SimulationTests(Simulator, FixedSeeds.Limits)
 {
     private static readonly Simulator Simulator = new(run => new LimitWorkload(run));
     private static readonly Simulator Queues = new(run => new QueueWorkload(run));

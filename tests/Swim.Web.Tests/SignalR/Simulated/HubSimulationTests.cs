@@ -1,7 +1,7 @@
 namespace Swim.Web.Tests.Simulated;
 
 /// <summary>The SignalR backplane in the fault simulation.</summary>
-public sealed class HubSimulationTests() : SimulationTests(Simulator, seeds: 25)
+public sealed class HubSimulationTests() : SimulationTests(Simulator, FixedSeeds.Hubs)
 {
     private static readonly Simulator Simulator = new(run => new HubWorkload(run));
 
