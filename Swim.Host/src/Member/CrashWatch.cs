@@ -12,8 +12,7 @@ internal sealed class CrashWatch(HostedMember member) : Feature
     {
         if (probe.RoundTrip is null)
         {
-            var duration = member.Clock.GetUtcNow() - probe.StartedAt;
-            _failed.Enqueue((probe.Target, member.Clock.Now - duration.Ticks));
+            _failed.Enqueue((probe.Target, member.Telemetry.ProbeBeganAt));
             DueAt = 0;
         }
     }

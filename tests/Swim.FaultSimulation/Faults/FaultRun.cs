@@ -34,6 +34,7 @@ internal sealed class FaultRun
         Timeline = new Timeline(Cluster);
         Fleet = new Fleet(this);
         Conditions = new Conditions(Cluster, Fleet.RepairNames);
+        EarlyDowns = new EarlyDowns(this);
         _workloads.AddRange(workloads.Select(create => create(this)));
     }
 
@@ -42,6 +43,7 @@ internal sealed class FaultRun
     public Timeline Timeline { get; }
     public Fleet Fleet { get; }
     public Conditions Conditions { get; }
+    public EarlyDowns EarlyDowns { get; }
     public IReadOnlyList<Workload> Workloads => _workloads;
 
     /// <summary>Whether the timeline also gets what the members log.</summary>
@@ -122,9 +124,10 @@ internal sealed class FaultRun
         _workloads.ForEach(tell);
     }
 
-    /// <summary>Adds to the timeline what the member of a new process tells.</summary>
+    /// <summary>Adds to the timeline what the member of a new process tells, and judges its early verdicts.</summary>
     public void Follow(VirtualProcess process)
     {
+        EarlyDowns.Follow(process);
         process.Told += occurred =>
         {
             if (occurred.Kind == SwimEventKind.MemberUp)

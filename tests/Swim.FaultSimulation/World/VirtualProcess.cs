@@ -161,6 +161,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     /// <summary>Raised for each event, with what a reader of <c>WatchAsync</c> gets.</summary>
     public event Action<WatchedEvent>? Watched;
 
+    /// <summary>Raised when a probe has ended, with or without an answer.</summary>
+    public event Action<SwimProbe>? ProbeEnded;
+
     public void Kill()
     {
         if (!_isKilled)
@@ -230,6 +233,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         Keep(Items, item);
         Received?.Invoke(item);
     }
+
+    public override void Probed(in SwimProbe probe) => ProbeEnded?.Invoke(probe);
 
     public override void Arrived(NodeIdentity source, SwimError refusal) => Opened?.Invoke(source, refusal);
 

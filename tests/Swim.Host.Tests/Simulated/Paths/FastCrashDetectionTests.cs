@@ -141,6 +141,40 @@ public sealed class FastCrashDetectionTests : PathTest
         Assert.Equal(0, EarlyDowns);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(60)]
+    public void R16_10_A_refusal_from_before_the_probe_does_not_confirm_a_closed_port(int clockStep)
+    {
+        var all = Cluster.Form(5, Fast);
+        Cluster.Run(60);
+
+        // The streams of the probes in these pauses are refused, while the port looks open.
+        all[4].RejectsTcp = true;
+
+        for (var pauses = 0; pauses < 5; pauses++)
+        {
+            all[4].Process.Pause(3);
+            Cluster.Run(10);
+        }
+
+        (all[4].RejectsTcp, all[4].RejectsNewFlows) = (false, true);
+        Array.ForEach(all, one => one.Process.Errands.Clear());
+        all[4].Process.Pause(3);
+
+        // The time of day jumps during each probe, which must not make that probe look longer.
+        for (var steps = 0; steps < 6; steps++)
+        {
+            Cluster.Run(0.5);
+            Array.ForEach(all, one => one.ClockError += TimeSpan.FromSeconds(clockStep));
+        }
+
+        Cluster.Run(10);
+
+        Assert.Equal(0, EarlyDowns);
+        Assert.Contains(all[..4], one => one.Process.Errands.OfType<CheckPortsClosed>().Any());
+    }
+
     [Fact]
     public void R14_12_A_member_behind_a_rejecting_firewall_blames_no_other_and_is_back_after_it()
     {

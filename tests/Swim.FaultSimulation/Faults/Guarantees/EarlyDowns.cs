@@ -1,0 +1,88 @@
+namespace Swim.FaultSimulation;
+
+/// <summary>
+/// R14.12, R16.10: judges each member that <see cref="SwimNodeOptions.FastCrashDetection"/> declares Down before its suspicion is over. An end has
+/// two signs, which are a closed port and a refused stream. If that member is running, both must have been forged on its path during the probe.
+/// </summary>
+internal sealed class EarlyDowns(FaultRun run)
+{
+    // A check waits this long for its signs, so a verdict can belong to a probe before the latest one.
+    private const double CheckSeconds = 3;
+
+    /// <summary>How many members were declared Down early after their process had ended.</summary>
+    public int OfEnded { get; private set; }
+
+    /// <summary>How many probes of a running member have failed while only its port looked closed.</summary>
+    public int MisleadingProbes { get; private set; }
+
+    private double Now => run.Cluster.Seconds;
+
+    public void Follow(VirtualProcess prober)
+    {
+        List<FailedProbe> failed = [];
+
+        // A member probes one peer at a time, so a probe has begun after the end of the one before.
+        var lastEndedAt = Now;
+        prober.ProbeEnded += probe =>
+        {
+            if (probe.RoundTrip is null)
+            {
+                failed.Add(new(probe.Target, lastEndedAt, Now));
+                MisleadingProbes += IsMisleading(prober, failed[^1]) ? 1 : 0;
+            }
+
+            lastEndedAt = Now;
+        };
+        prober.Told += occurred =>
+        {
+            if (
+                occurred is
+                { Kind: SwimEventKind.MemberDown, Cause: ChangeCause.ClosedPort, Identity: var identity }
+            )
+            {
+                Judge(prober, identity, failed.FindAll(one => one.Target == identity));
+            }
+        };
+    }
+
+    private bool IsMisleading(VirtualProcess prober, FailedProbe probe) =>
+        FindRunning(probe.Target) is { } target
+        && LooksClosed(prober, target, probe.BeganAt)
+        && !LooksRefused(prober, target, probe.BeganAt);
+
+    /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
+    private void Judge(VirtualProcess prober, NodeIdentity identity, List<FailedProbe> probes)
+    {
+        if (FindRunning(identity) is not { } target)
+        {
+            OfEnded++;
+            return;
+        }
+
+        var since = probes.Find(one => one.EndedAt >= probes[^1].EndedAt - CheckSeconds)?.BeganAt ?? Now;
+
+        if (!LooksClosed(prober, target, since) || !LooksRefused(prober, target, since))
+        {
+            var failure =
+                $"Down too early: {prober} takes {target} for crashed, although that process is running";
+            run.Cluster.After(0, () => Assert.Fail(failure));
+        }
+    }
+
+    private VirtualProcess? FindRunning(NodeIdentity identity) =>
+        run.Fleet.Running.Find(one => one.IsRunning && one.Identity == identity);
+
+    private bool LooksClosed(VirtualProcess prober, VirtualProcess target, double since) =>
+        target.Machine.RejectsNewFlows || IsHit(prober, target, since, Harm.ForgedEnd | Harm.NoDatagrams);
+
+    private bool LooksRefused(VirtualProcess prober, VirtualProcess target, double since) =>
+        IsHit(prober, target, since, Harm.ForgedEnd | Harm.BrokenTcp);
+
+    /// <summary>A sign is forged only while its fault is in force, and not while the cluster recovers.</summary>
+    private bool IsHit(VirtualProcess prober, VirtualProcess target, double since, Harm harm) =>
+        run
+            .Timeline.During(harm, since, Now)
+            .Any(fault => since <= fault.Until && fault.Hits(prober, target));
+
+    private sealed record FailedProbe(NodeIdentity Target, double BeganAt, double EndedAt);
+}
