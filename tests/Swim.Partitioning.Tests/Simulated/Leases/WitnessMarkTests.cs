@@ -68,6 +68,28 @@ public sealed class WitnessMarkTests : LeasedCluster
         JobHistory.CheckStrictly(Job.History);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R24_7_A_holder_that_ceases_to_match_the_filter_keeps_its_mark_until_its_run_has_ended(
+        bool isOlder
+    )
+    {
+        Job.CancelSeconds = 30;
+        VirtualMachine[] both = [Start("idle"), Start("idle")];
+        var (holder, waiting) = isOlder ? (both[0], both[1]) : (both[1], both[0]);
+        Switch([holder], "live");
+        UntilRun(1, 20);
+        Switch([waiting], "live");
+        Cluster.Run(20);
+
+        Switch([holder], "idle");
+        UntilRun(2, Job.CancelSeconds + 20);
+
+        JobHistory.CheckStrictly(Job.History);
+        Assert.Equal([waiting], Job.Holders);
+    }
+
     [Fact]
     public void R24_7_A_holder_that_has_left_is_no_rival_and_waits_when_it_rejoins()
     {
