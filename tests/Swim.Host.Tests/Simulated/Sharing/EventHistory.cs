@@ -1,6 +1,8 @@
 namespace Swim.Host.Tests.Simulated.Sharing;
 
-/// <summary>All events of a run. Each must reach the members that were ready once, and no member that is younger than the event.</summary>
+/// <summary>
+/// All events of a run. Each must reach the members that were ready once, also after a short cut, and no member that is younger than the event.
+/// </summary>
 internal sealed class EventHistory(FaultRun run)
 {
     // An age does not count the time in which its packet is under way, which is at most this on a healthy network.
@@ -9,6 +11,9 @@ internal sealed class EventHistory(FaultRun run)
     // R17.11: an event of this length fits into a datagram only without its age, and such a copy is sent for this long.
     private const int AgelessBytes = 1100;
     private const double AgelessSeconds = 3;
+
+    // The manual promises the missed events to a member that was cut off for less than this time.
+    private const double LongCutSeconds = 30;
 
     private const Harm DelaysPackets = Harm.Silence | Harm.BrokenTcp | Harm.SlowLink | Harm.LongPacketsLost;
 
@@ -21,6 +26,9 @@ internal sealed class EventHistory(FaultRun run)
 
     public int Count => _events.Count;
 
+    /// <summary>How often the final check has found an event that was owed to a member in spite of a fault.</summary>
+    public int OwedAfterCut { get; private set; }
+
     /// <summary>No member that runs on time stores more events now. It keeps each for two minutes, and then one for each publisher (R17.2).</summary>
     public int MostStored =>
         _events.Values.Count(one => one.At > Now - 125)
@@ -31,6 +39,7 @@ internal sealed class EventHistory(FaultRun run)
         {
             if (item.Kind == SharedItemKind.Event && _events.TryGetValue(item.Key, out var published))
             {
+                published.Holders.TryAdd(process, (process.Identity, Now));
                 CheckAge(process, published);
             }
         };
@@ -42,7 +51,10 @@ internal sealed class EventHistory(FaultRun run)
             .Fleet.Serving.Where(one => one.IsReady)
             .ToDictionary(one => one, one => one.Identity);
         publisher.Member.Writes.Publish(name, payload);
-        _events[name] = new(name, payload.Length, publisher, Now, readers);
+        _events[name] = new(name, payload.Length, publisher, Now, readers)
+        {
+            Holders = { [publisher] = (publisher.Identity, Now) },
+        };
     }
 
     public void CheckAll()
@@ -82,6 +94,54 @@ internal sealed class EventHistory(FaultRun run)
             ? run.Fleet.All
             : [published.Publisher];
 
+    private bool IsDisturbed(Publication published, VirtualProcess reader) =>
+        CarriersOf(published)
+            .Exists(carrier =>
+                run.IsDisturbed(
+                    carrier,
+                    reader,
+                    published.At,
+                    published.At + WriteHistory.SpreadSeconds,
+                    WriteHistory.SpreadSeconds
+                )
+            );
+
+    /// <summary>
+    /// By when a sync must have brought an event from a member that has it to a reader; null if a long cut lies between the two. Faults that
+    /// leave no time for a sync between them count as one cut.
+    /// </summary>
+    private double? DueAt(Publication published, VirtualProcess holder, VirtualProcess reader)
+    {
+        var (from, until) = (published.At, published.Holders[holder].Since);
+        var dueAt = until + WriteHistory.SpreadSeconds;
+
+        foreach (var fault in run.Timeline.Between(holder, reader, published.At, Now))
+        {
+            if (fault.From <= dueAt)
+            {
+                var recoveredAt = fault.HindersUntil(holder, reader);
+                from = Math.Min(from, fault.From);
+                until = Math.Max(until, Math.Min(fault.Until, recoveredAt));
+                dueAt = Math.Max(dueAt, recoveredAt + WriteHistory.SpreadSeconds);
+            }
+        }
+
+        return until - from < LongCutSeconds ? dueAt : null;
+    }
+
+    private bool StaysUntil(VirtualProcess process, NodeIdentity identity, double time) =>
+        LeftAt.GetValueOrDefault(identity, Now) > time
+        && !((process.StoppingSince ?? process.EndedAt) <= time);
+
+    /// <summary>Whether some member has had the event, was at most briefly cut off from the reader, and has stayed with it until a sync was due.</summary>
+    private bool IsOwedAfterCut(Publication published, VirtualProcess reader) =>
+        published.Holders.Any(holder =>
+            holder.Key != reader
+            && DueAt(published, holder.Key, reader) is { } dueAt
+            && StaysUntil(holder.Key, holder.Value.Identity, dueAt)
+            && StaysUntil(reader, published.Readers[reader], dueAt)
+        );
+
     private void CheckReaders(Publication published)
     {
         foreach (var (reader, identity) in published.Readers)
@@ -92,21 +152,14 @@ internal sealed class EventHistory(FaultRun run)
                 .ToList();
             var hasStayed =
                 LeftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
-            var isDisturbed =
-                CarriersOf(published)
-                    .Exists(carrier =>
-                        run.IsDisturbed(
-                            carrier,
-                            reader,
-                            published.At,
-                            published.At + WriteHistory.SpreadSeconds,
-                            WriteHistory.SpreadSeconds
-                        )
-                    ) || NeedsMissingTcp(published, reader);
+            var isDisturbed = IsDisturbed(published, reader);
+            var isOwed = isDisturbed && IsOwedAfterCut(published, reader);
+            var isExcused = (isDisturbed && !isOwed) || NeedsMissingTcp(published, reader);
+            OwedAfterCut += isOwed && !isExcused ? 1 : 0;
 
             Assert.True(
                 lengths.SequenceEqual([published.Length])
-                    || (lengths is [] && (!hasStayed || (isDisturbed && !run.Scenario.IsOrdinaryDay))),
+                    || (lengths is [] && (!hasStayed || (isExcused && !run.Scenario.IsOrdinaryDay))),
                 $"Lost event: {reader} got {published}, {lengths.Count} times"
             );
         }
@@ -121,6 +174,9 @@ internal sealed class EventHistory(FaultRun run)
         Dictionary<VirtualProcess, NodeIdentity> Readers
     )
     {
+        /// <summary>The members that have got it, with their identities and the time.</summary>
+        public Dictionary<VirtualProcess, (NodeIdentity Identity, double Since)> Holders { get; } = [];
+
         public override string ToString() =>
             $"'{Name}' of {Length} bytes, which {Publisher} published at {At:0.000} s";
     }

@@ -45,6 +45,11 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
             new("checked joins", _joins.Count(join => join.HasChecked), LeastMean: 1),
             new("writes", _history.All.Count(), LeastMean: 15),
             new("watchers", _watchers.Count(one => one.Process.IsRunning), LeastMean: 1),
+            new(
+                "events that were owed in spite of a fault",
+                _events.OwedAfterCut,
+                LeastMean: HasCutAmongFaults ? 6 : 0
+            ),
             new("refusals for lack of room", _refusals, LeastMean: 0),
             new("writes that may be lost", _history.All.Count(_history.Holders.MayBeLost), LeastMean: 0),
         ];
@@ -54,6 +59,9 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
 
     /// <summary>For how many keys the members have room; null for the product's limit, which no run reaches.</summary>
     public int? Room { get; init; }
+
+    private bool HasCutAmongFaults =>
+        !Run.Scenario.HasTimes && Run.Scenario.Faults.Any(one => one.Has(Harm.Silence));
 
     public override void Prepare(VirtualMachine machine) => Cluster.Room = Room;
 
