@@ -145,10 +145,13 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
                 var sender = Fleet.All.Single(one => one.Identity == mark.Sender);
                 var isLast = ReferenceEquals(mark, service.Topic.Read.Last(one => one.Sender == mark.Sender));
                 var from = isLast ? (sender.StoppingSince ?? 0) - Run.Recovery(10) : 0;
+
+                // A fault that begins long after the end of the sender cannot have kept its farewell away.
+                var to = sender.EndedAt + Run.Recovery(10) ?? Now;
                 Assert.True(
                     Fleet.MayHaveEndedUntold(sender, service.Process)
                         || Timeline
-                            .Between(sender, service.Process, from, Now, Harm.Hindrance & ~Harm.NoDatagrams)
+                            .Between(sender, service.Process, from, to, Harm.Hindrance & ~Harm.NoDatagrams)
                             .Any(),
                     $"A graceful stop has left the mark of a crash: that of {sender} at {service.Process}."
                 );

@@ -2,14 +2,16 @@ namespace Swim.Host.Tests.Simulated.Sharing;
 
 /// <summary>
 /// R17.7: a member that turns healthy has each value that all ready members had at its start, if a member that it has met still has that value.
-/// The only exception is a member that has made no progress for <c>AloneAfter</c>, and has said so. That member then counts as ready for others.
+/// The only exception is a member that has made no progress for <c>AloneAfter</c>, and has said so. That member then counts as ready, so one that
+/// has met it may lack the same values, and no others.
 /// </summary>
 internal sealed class ReadinessChecker
 {
     private readonly FaultRun _run;
     private readonly VirtualProcess _process;
     private readonly List<VirtualProcess> _peers;
-    private readonly HashSet<VirtualProcess> _met = [];
+    private readonly HashSet<NodeIdentity> _met = [];
+    private readonly HashSet<VirtualProcess> _sources = [];
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _missing;
     private readonly List<ReadinessChecker> _all;
     private double _advancedAt;
@@ -66,7 +68,8 @@ internal sealed class ReadinessChecker
     {
         if (occurred.Kind == SwimEventKind.MemberUp)
         {
-            _met.UnionWith(_peers.Where(one => one.Identity == occurred.Identity));
+            _met.Add(occurred.Identity);
+            _sources.UnionWith(_peers.Where(one => one.Identity == occurred.Identity));
         }
     }
 
@@ -80,17 +83,23 @@ internal sealed class ReadinessChecker
         }
     }
 
+    private bool IsExcused(SharedItem<NodeIdentity> item) =>
+        _all.Exists(one =>
+            one.HasGivenUp
+            && (
+                one == this
+                || (_met.Contains(one._process.Identity) && one._process.Member.Snapshot.Data.Lacks(item))
+            )
+        );
+
     private void Check()
     {
-        if (
-            _process.Member.Life.Now.Stage == LifeStage.Ready
-            && !_all.Exists(one => one.HasGivenUp)
-            && _run.Promises(Guarantee.WritesSurvive)
-        )
+        if (_process.Member.Life.Now.Stage == LifeStage.Ready && _run.Promises(Guarantee.WritesSurvive))
         {
+            var owed = _missing.Values.Where(item => !IsExcused(item)).ToList();
             Assert.True(
-                _missing.Count == 0 || !_met.Any(one => one.IsRunning),
-                $"Ready too early: {_process} lacks {_missing.Count} values, such as '{_missing.Keys.FirstOrDefault()}'"
+                owed is [] || !_sources.Any(one => one.IsRunning),
+                $"Ready too early: {_process} lacks {owed.Count} values, such as '{owed.FirstOrDefault()?.Key}'"
             );
         }
     }

@@ -75,7 +75,7 @@ internal sealed class WriteHistory(FaultRun run)
                 $"Wrong bytes: {reader} has not those of {held}"
             );
             Assert.True(
-                Now < held.ExpiresAt + 5 || IsDelayed(held.At),
+                Now < ExpiryAt(reader, held) + 5,
                 $"Late expiry: {reader} still has {held}, which expired at {held.ExpiresAt:0.0} s"
             );
         }
@@ -123,6 +123,15 @@ internal sealed class WriteHistory(FaultRun run)
                     && (one.Item.Owner == item.Owner || StateMark.IsRemoval(item))
                 )
             : [];
+
+    /// <summary>R17.4: a member counts a lifetime from when it got the value, so a fault delays the expiry only by as much as it has delayed the value.</summary>
+    private double ExpiryAt(VirtualProcess reader, Write write) =>
+        IsDelayed(write.At)
+            ? Math.Max(
+                write.ExpiresAt + Holders.ReceivedAt(reader, write.Key) - write.At,
+                TimeSpan.FromTicks(reader.PausedUntil).TotalSeconds
+            )
+            : write.ExpiresAt;
 
     private bool IsDelayed(double since) => run.Timeline.Has(Faults, since - AftermathSeconds, Now);
 

@@ -9,6 +9,11 @@ internal sealed class WriteHolders(FaultRun run)
     // For each key, the highest version that each process had when it logged that its data was not handed over.
     private readonly Dictionary<(VirtualProcess, string), ulong> _logged = [];
 
+    // For each key, when each process got its latest version.
+    private readonly Dictionary<(VirtualProcess, string), double> _receivedAt = [];
+
+    public double ReceivedAt(VirtualProcess process, string key) => _receivedAt[(process, key)];
+
     public void Follow(VirtualProcess process)
     {
         process.Received += item =>
@@ -17,6 +22,7 @@ internal sealed class WriteHolders(FaultRun run)
             {
                 _versions.TryAdd(item.Key, []);
                 _versions[item.Key][process] = item.Version;
+                _receivedAt[(process, item.Key)] = run.Cluster.Seconds;
             }
         };
         process.Log.OnLog += entry =>

@@ -3,6 +3,9 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// <summary>The checker of the runs of a job with a lease.</summary>
 internal sealed class JobHistory(FaultRun run)
 {
+    // A run begins within this time after its holder has found it due, because a quorum must first grant a renewal.
+    private const double GrantSeconds = 10;
+
     // Only a freeze of the holder breaks premise 5, and only a clock that is wrong by an hour repeats a run.
     private static readonly Guarantee OneUnfrozenHolder = Guarantee.OneHolder.Without(Premise.NoFreeze);
     private static readonly Guarantee NoRepetition = Guarantee.RunsInOrder.Without(Premise.ClocksAgree);
@@ -15,6 +18,10 @@ internal sealed class JobHistory(FaultRun run)
     public static void CheckStrictly(List<VirtualRun> runs) =>
         new JobHistory(new FaultRun(Scenario.Of(1).With([]))).Check(runs);
 
+    /// <summary>The guarantee that keeps other runs from overlapping a run that a process has begun at this time.</summary>
+    public static Guarantee OneHolderAfter(VirtualProcess holder, double beganAt) =>
+        holder.Scheduler.HeldUpUntil < beganAt ? OneUnfrozenHolder : Guarantee.OneHolder;
+
     /// <param name="runs">The runs, in the order of their begin.</param>
     public void Check(List<VirtualRun> runs)
     {
@@ -22,20 +29,19 @@ internal sealed class JobHistory(FaultRun run)
         {
             foreach (var earlier in runs.Take(index).TakeLast(30))
             {
-                CheckPair(earlier, later);
+                CheckPair(earlier, later, runs);
             }
         }
     }
 
-    private void CheckPair(VirtualRun earlier, VirtualRun later)
+    private void CheckPair(VirtualRun earlier, VirtualRun later, List<VirtualRun> runs)
     {
         var isSameProcess = earlier.Process == later.Process;
         var growth = later.Occasion.HolderNumber - earlier.Occasion.HolderNumber;
         var isRepeated =
             earlier is { HasSucceeded: true, Occasion.ScheduledAt: { } time }
             && time >= later.Occasion.ScheduledAt;
-        var oneHolder =
-            earlier.Process.Scheduler.HeldUpUntil < earlier.BeganAt ? OneUnfrozenHolder : Guarantee.OneHolder;
+        var oneHolder = OneHolderAfter(earlier.Process, earlier.BeganAt);
         var fault =
             !(earlier.EndedAt <= later.BeganAt) && (isSameProcess || Covers(oneHolder, earlier, later))
                 ? "Two runs overlap"
@@ -43,7 +49,7 @@ internal sealed class JobHistory(FaultRun run)
                 ? "The number does not grow"
             : isRepeated
             && !HasEndedUntold(earlier, later)
-            && !run.Timeline.Has(Harm.WrongDay, 0, later.BeganAt)
+            && !HasWrongDayBetween(earlier, later, runs)
             && Covers(NoRepetition, earlier, later)
                 ? "A run is repeated"
             : null;
@@ -53,6 +59,15 @@ internal sealed class JobHistory(FaultRun run)
             Assert.Fail($"{fault}: {earlier}, and {later}");
         }
     }
+
+    /// <summary>Only a holder's clock decides what is due. So the wrong clock must be that of a member which had one of these two runs, or a run between them.</summary>
+    private bool HasWrongDayBetween(VirtualRun earlier, VirtualRun later, List<VirtualRun> runs) =>
+        runs.Exists(one =>
+            earlier.BeganAt <= one.BeganAt
+            && one.BeganAt <= later.BeganAt
+            && run.Timeline.During(Harm.WrongDay, one.BeganAt - GrantSeconds, later.BeganAt)
+                .Any(fault => fault.Hits(one.Process, one.Process))
+        );
 
     /// <summary>Whether the process of a run has ended before the next holder could learn of the success. A holder that is a quorum by itself tells no other while it is cut off.</summary>
     private bool HasEndedUntold(VirtualRun earlier, VirtualRun later) =>

@@ -62,7 +62,8 @@ internal sealed class WorkerWorkload : Workload
         foreach (var (earlier, later) in _conflicts)
         {
             Assert.True(
-                earlier.EndedAt <= later.BeganAt || !Run.Promises(Guarantee.OneHolder),
+                earlier.EndedAt <= later.BeganAt
+                    || !Run.Promises(JobHistory.OneHolderAfter(earlier.Process, earlier.BeganAt)),
                 $"Two workers overlap: {earlier}, and {later}"
             );
             Assert.True(
