@@ -10,7 +10,8 @@
 (* not.                                                                    *)
 (*                                                                         *)
 (* A member without TCP gets a content only in pieces, which a member of   *)
-(* an earlier release does not send.  It then gives the value up.          *)
+(* an earlier release does not send.  It gives the value up if that        *)
+(* release did not wait for it either.                                     *)
 (*                                                                         *)
 (* Member 1 begins alone, with one large value.                            *)
 EXTENDS SwimValues

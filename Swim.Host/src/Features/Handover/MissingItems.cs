@@ -14,7 +14,7 @@ internal sealed class MissingItems(
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _values = [];
     private readonly Dictionary<NodeIdentity, SharedItem<NodeIdentity>> _tags = [];
 
-    // The sources that have no further pieces to give. The flag says whether one may still have values for a stream.
+    // The sources that have no further pieces to give. The flag is set for a release whose members did not wait for long values.
     private readonly Dictionary<NodeIdentity, bool> _exhausted = [];
     private long _piecesAt = member.Clock.After(member.Options.Config.ProbePeriod);
     private HandoverTime _nextTurnAt;
@@ -57,8 +57,8 @@ internal sealed class MissingItems(
     public void PostponePieces(TimeSpan time) => _piecesAt = member.Clock.After(time);
 
     /// <summary>
-    /// Whether this source has given all that it can. A member of an earlier release needs a stream. If dials get no answer, a firewall is in the way,
-    /// while a refusal may come from a sidecar that is still starting.
+    /// Whether this source has given all that it can. A member of an earlier release needs a stream, so it counts only if dials to it get
+    /// no answer. A refusal may come from a sidecar that is still starting.
     /// </summary>
     public bool HasAllOf(NodeIdentity source) =>
         _exhausted.TryGetValue(source, out var needsStream)
@@ -142,35 +142,69 @@ internal sealed class MissingItems(
         {
             if (member.Snapshot.Data.Lacks(notice))
             {
-                _asked = notice;
-                var requests = ItemPieces.AskFor(member, notice, turn.DatagramRoom, NoteReceipt);
-
-                if (!requests.Any())
-                {
-                    EndTurn(turn.Peer, needsStream: true);
-                    return;
-                }
-
-                turn.Add(requests.TakeWhile(_ => _asked is not null));
-                turn.AddLater(() => AskForNext(turn));
+                AskFor(turn, notice);
                 return;
             }
         }
 
-        EndTurn(turn.Peer, needsStream: false);
-
-        void NoteReceipt(ItemPieces.Receipt receipt)
-        {
-            if (receipt == ItemPieces.Receipt.Ignored)
-            {
-                EndTurn(turn.Peer, needsStream: true);
-            }
-        }
+        _exhausted[turn.Peer] = false;
+        EndTurn();
     }
 
-    private void EndTurn(NodeIdentity source, bool needsStream)
+    private void AskFor(Transfer turn, SharedItem<NodeIdentity> notice)
     {
-        _exhausted[source] = needsStream;
+        var isIgnored = false;
+        var requests = ItemPieces.AskFor(
+            member,
+            notice,
+            turn.DatagramRoom,
+            receipt => isIgnored |= receipt == ItemPieces.Receipt.Ignored
+        );
+
+        if (!requests.Any())
+        {
+            EndTurn();
+            return;
+        }
+
+        _asked = notice;
+        turn.Add(requests.TakeWhile(_ => _asked is not null));
+        turn.AddLater(() =>
+        {
+            if (isIgnored)
+            {
+                AskForReceipt(turn, notice);
+            }
+            else
+            {
+                AskForNext(turn);
+            }
+        });
+    }
+
+    /// <summary>
+    /// A source of an earlier release sends no pieces, and a firewall looks like a late sidecar. So this member does what a new member of the
+    /// source's release would do. The release that began to wait for long values also began to confirm items with a receipt.
+    /// </summary>
+    private void AskForReceipt(Transfer turn, SharedItem<NodeIdentity> notice) =>
+        turn.Add(
+            new HandoverRequest(HandoverKind.Take)
+            {
+                Items = [notice],
+                Replied = receipt =>
+                {
+                    if (receipt.IsEmpty)
+                    {
+                        _exhausted[turn.Peer] = true;
+                    }
+
+                    EndTurn();
+                },
+            }
+        );
+
+    private void EndTurn()
+    {
         _turn = null;
         _nextTurnAt = clock.After(member.Options.Config.ProbeRtt);
     }

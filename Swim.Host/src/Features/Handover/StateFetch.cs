@@ -179,18 +179,21 @@ internal sealed class StateFetch(
     }
 
     /// <summary>
-    /// Returns whether its sources keep answering, and still bring nothing. <c>AloneAfter</c> is the time for members that are silent, so a
-    /// longer one does not prolong this wait.
+    /// Returns whether its sources keep answering, and have nothing more to give. <c>AloneAfter</c> is the time for what may still come, so a
+    /// longer one does not prolong this wait. A sync that is not heard can also be on a path that loses long datagrams, so that counts
+    /// only where TCP passes.
     /// </summary>
     public bool WaitsInVain()
     {
         var sources = Expected.ToList();
-        var period = member.Options.Config.ProbePeriod;
-        var patience =
-            !_hasHeardSync ? PeriodsWithoutSync * period
-            : sources.TrueForAll(_missing.HasAllOf) ? JoinHandover.PatiencePeriods * period
-            : SwimNodeOptions.DefaultAloneAfter;
+        var periods = _hasHeardSync ? JoinHandover.PatiencePeriods : PeriodsWithoutSync;
+        var patience = periods * member.Options.Config.ProbePeriod;
         return StalledFor >= patience
+            && (
+                _hasHeardSync
+                    ? sources.TrueForAll(_missing.HasAllOf)
+                    : !sources.Exists(member.Paths.FailsToDial)
+            )
             && sources.Count > 0
             && sources.TrueForAll(source => Sources.HasAnsweredFor(source, patience))
             && !Sources.AwaitsAny(_missing.HasValues);

@@ -7,23 +7,41 @@ public sealed class VainWaitTests
 
     private readonly VirtualCluster _cluster = new();
 
-    [Theory]
-    [InlineData(false, 3, 6)]
-    [InlineData(true, 30, 35)]
-    public void R17_7_a_member_without_TCP_gives_the_long_value_of_an_earlier_release_up(
-        bool isRefused,
-        double earliest,
-        double latest
-    )
+    [Fact]
+    public void R17_7_a_member_without_TCP_gives_the_long_value_of_an_earlier_release_up()
     {
         var old = StartEarlierRelease();
-        old.RejectsTcp = isRefused;
-        _cluster.Network.HasStreams = isRefused;
+        _cluster.Network.HasStreams = false;
 
         var next = _cluster.Start(Patient, old);
 
-        Assert.InRange(_cluster.Within(latest, () => next.Process.IsReady), earliest, latest);
+        Assert.InRange(_cluster.Within(6, () => next.Process.IsReady), 3, 6);
         AssertNames("(1 in all, such as 'key')", next);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R17_7_a_late_sidecar_is_awaited_beside_a_release_that_has_waited_for_it(bool isRefused)
+    {
+        var old = _cluster.Start();
+        old.SetState("key", new byte[2000]);
+        old.Member.Instance.Tap = new WithoutBlanks(old.Member.Instance.Tap!);
+        _cluster.Run(30);
+
+        AssertAwaitsSidecar(old, isRefused);
+    }
+
+    [Fact]
+    public void R17_7_a_late_sidecar_is_awaited_on_a_path_that_loses_long_datagrams()
+    {
+        var old = _cluster.Start();
+        Enumerable.Range(0, 100).ToList().ForEach(key => old.SetState($"{key}", new byte[100]));
+        old.SetState("key", new byte[2000]);
+        _cluster.Run(30);
+        _cluster.MaxPacketBytes = 600;
+
+        AssertAwaitsSidecar(old, isRefused: true);
     }
 
     [Fact]
@@ -109,6 +127,20 @@ public sealed class VainWaitTests
     private static void AssertNames(string missing, VirtualMachine machine) =>
         Assert.Contains(missing, Assert.Single(machine.Process.Log.Entries(TestLog.JoinIncomplete)).Message);
 
+    private void AssertAwaitsSidecar(VirtualMachine old, bool isRefused)
+    {
+        (old.RejectsTcp, _cluster.Network.HasStreams) = (isRefused, isRefused);
+        var next = _cluster.Start(Patient, old);
+        _cluster.Run(45);
+        Assert.False(next.Process.IsReady);
+
+        (old.RejectsTcp, _cluster.Network.HasStreams) = (false, true);
+        _cluster.MaxPacketBytes = null;
+
+        _cluster.Within(30, () => next.Process.IsReady);
+        Assert.True(next.Member.Snapshot.TryGetState("key", out _));
+    }
+
     /// <summary>Its core gets the requests of handovers, as that of an earlier release does.</summary>
     private VirtualMachine StartEarlierRelease()
     {
@@ -141,5 +173,32 @@ public sealed class VainWaitTests
         _cluster.Run(0.1);
         Assert.True(member.Member.Life.Now.IsFetching);
         _cluster.Within(30, () => member.Member.Snapshot.Members.Count == 0);
+    }
+
+    /// <summary>Hides each blank from the handovers of a member, which then answers as release 0.1.0-alpha.0.1369 does.</summary>
+    private sealed class WithoutBlanks(IPacketTap<NodeIdentity> handovers) : IPacketTap<NodeIdentity>
+    {
+        public bool TakesReceived(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime) =>
+            handovers.TakesReceived(
+                packet.Items is [var note, var blank] && ItemPieces.IsBlank(blank)
+                    ? new(
+                        packet.Header,
+                        packet.Updates,
+                        packet.Broadcasts,
+                        packet.Digest,
+                        PacketExtras<NodeIdentity>.Of(packet.Sync, new[] { note }),
+                        packet.Channel
+                    )
+                    : packet,
+                runtime
+            );
+
+        public void Gossips(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
+            handovers.Gossips(destination, items);
+
+        public void HearsDigest(NodeIdentity sender, ulong digest) => handovers.HearsDigest(sender, digest);
+
+        public bool TakesRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
+            handovers.TakesRequest(destination, notices);
     }
 }
