@@ -1,13 +1,15 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
-/// <summary>R21.7: three processes of a service are replaced one by one, from release 459 to today and back, while a price changes.</summary>
+/// <summary>
+/// R21.7: three processes of a service are replaced one by one, from the oldest mixed release with caches to today and back, while a price changes.
+/// </summary>
 [Collection(nameof(MixedClusters))]
 public sealed class CacheUpgradeTests : IAsyncDisposable
 {
     private const int Instances = 3;
 
     private static readonly TimeSpan MaxStaleTime = TimeSpan.FromSeconds(5);
-    private static readonly Release Old = Release.Of(Release.V459);
+    private static readonly Release Old = Release.MixedFrom(Release.V459).First();
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly List<MemberProcess> _started = [];
@@ -30,7 +32,13 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
         }
 
         await ReplaceAllAsync(Old.WithLibrariesOfToday);
-        await EventsEndAsync();
+
+        // Only that release has sent its removals as events.
+        if (Old.Version == Release.V459)
+        {
+            await EventsEndAsync();
+        }
+
         await ReplaceAllAsync(Old.WithOwnLibraries);
 
         TestContext.Current.TestOutputHelper?.WriteLine(
