@@ -20,6 +20,20 @@ public sealed class WorkflowTests
         Assert.Equal(stages.Order(), run.Distinct().Order());
     }
 
+    /// <summary><c>.ci/run</c> knows the deterministic tests by their namespace, and would otherwise let all suites on sockets wait for them.</summary>
+    [Fact]
+    public void The_tests_in_a_folder_named_Simulated_have_that_namespace() =>
+        Offenders.AssertNone(
+            from folder in Directory.EnumerateDirectories(
+                RepositoryFiles.PathOf("tests"),
+                "Simulated",
+                SearchOption.AllDirectories
+            )
+            from file in Directory.EnumerateFiles(folder, "*Tests.cs", SearchOption.AllDirectories)
+            where !Regex.IsMatch(File.ReadAllText(file), @"(?m)^namespace .*\.Simulated\b")
+            select $"{file} needs a namespace with the part Simulated"
+        );
+
     /// <summary>Each job before a release begins in a new container, and a mutant can name any test but those in a browser.</summary>
     [Fact]
     public void The_stage_of_mutants_installs_what_the_long_tests_need()

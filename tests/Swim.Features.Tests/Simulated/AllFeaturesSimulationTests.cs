@@ -1,4 +1,4 @@
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>All features in the same processes, where they share the messenger and its threads.</summary>
 public sealed class AllFeaturesSimulationTests() : SimulationTests(Simulator, FixedSeeds.AllFeatures)

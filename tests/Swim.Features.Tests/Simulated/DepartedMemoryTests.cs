@@ -1,7 +1,7 @@
 using System.Globalization;
 using Swim.Caching;
 
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>
 /// One instance with all features runs for two days, while the other two are replaced again and again. A day is the time for which a departed member

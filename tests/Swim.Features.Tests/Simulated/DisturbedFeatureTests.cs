@@ -1,7 +1,7 @@
 using Swim.Caching;
 using Swim.Web.RateLimiting;
 
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>Each feature does its work, and outlasts a deployment, under each of the <see cref="Disturbances"/>.</summary>
 public sealed class DisturbedFeatureTests

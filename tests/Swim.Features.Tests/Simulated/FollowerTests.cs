@@ -1,6 +1,6 @@
 using Swim.ServiceDiscovery;
 
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>Ownership and discovery follow the members and their tags.</summary>
 public sealed class FollowerTests

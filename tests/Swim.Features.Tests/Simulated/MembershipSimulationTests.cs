@@ -1,4 +1,4 @@
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>Membership, shared data and the rotation of keys in the fault simulation.</summary>
 public sealed class MembershipSimulationTests() : SimulationTests(Simulator, FixedSeeds.Membership)

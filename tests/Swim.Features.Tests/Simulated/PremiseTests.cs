@@ -1,6 +1,6 @@
 using static Swim.FaultSimulation.Premise;
 
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>The checkers need the premises that the manual names, and the schedules keep them.</summary>
 public sealed class PremiseTests

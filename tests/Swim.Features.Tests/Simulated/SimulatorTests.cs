@@ -1,4 +1,4 @@
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>The fault simulation itself: its schedule, its shrinking, and its model of ICMP.</summary>
 public sealed class SimulatorTests

@@ -1,4 +1,4 @@
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>
 /// R25: strict instances in the fault simulation. They meet the same faults as the others, but their guarantees hold in spite of a firewall,

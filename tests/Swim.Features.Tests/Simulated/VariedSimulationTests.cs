@@ -1,4 +1,4 @@
-namespace Swim.Features.Tests;
+namespace Swim.Features.Tests.Simulated;
 
 /// <summary>The features in clusters that their own simulations do not have. The random seed also chooses the feature.</summary>
 public sealed class VariedSimulationTests
