@@ -43,6 +43,10 @@ let private fsharp = sources "Swim.Core" ".fs"
 let private csharp =
     sources "Swim.CSharp" ".cs" @ sources "Swim.Host" ".cs" @ sources "extensions" ".cs"
 
+/// A search for a word is much faster than the patterns below, and leaves them only a few files.
+let private containing (word: string) (files: (string * string) list) =
+    files |> List.filter (fun (_, text) -> text.Contains word)
+
 /// Whether some file declares `Module.function`, or `Type.Member`.
 let private isDeclared (name: string) =
     let owner, part =
@@ -70,7 +74,8 @@ let private isDeclared (name: string) =
         Regex.IsMatch(text, $@"(class|struct|record) {owner}\b")
         && Regex.IsMatch(text, $@" {part}[(<]")
 
-    List.exists inFSharp fsharp || List.exists inType fsharp || List.exists inCSharp csharp
+    List.exists (fun file -> inFSharp file || inType file) (containing owner fsharp)
+    || List.exists inCSharp (containing owner csharp)
 
 let private isOperator (name: string) =
     match name.Split '.' with
@@ -101,8 +106,12 @@ let private xunitTests = sources "tests" ".cs"
 let private isTested (rule: string) =
     let number = Regex.Escape rule
 
-    List.exists (fun (_, text: string) -> Regex.IsMatch(text, $"\"{number}[ :]")) expectoTests
-    || List.exists (fun (_, text: string) -> Regex.IsMatch(text, $@"///.*\b{number}\b")) xunitTests
+    List.exists
+        (fun (_, text: string) -> Regex.IsMatch(text, $"\"{number}[ :]"))
+        (containing rule expectoTests)
+    || List.exists
+        (fun (_, text: string) -> Regex.IsMatch(text, $@"///.*\b{number}\b"))
+        (containing rule xunitTests)
 
 /// Whether `name` is an Expecto test of that rule, or an xUnit class that has the rule in a summary.
 let private isTestOf (rule: string) (name: string) =
