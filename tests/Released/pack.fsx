@@ -92,7 +92,16 @@ let requireHistory (release: Release) : unit =
 let pack (release: Release) (folder: string) : unit =
     requireHistory release
     eprintfn $"Packing {release.Version} from commit {release.Commit[..7]}, which takes a few minutes."
-    let room = Directory.CreateDirectory($"{folder}.{Guid.NewGuid():N}").FullName
+
+    let rooms =
+        Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName folder, "unfinished"))
+
+    // A run that was interrupted has left its checkout behind.
+    for earlier in rooms.GetDirectories() do
+        if earlier.LastWriteTimeUtc < DateTime.UtcNow.AddDays -1.0 then
+            delete earlier.FullName
+
+    let room = rooms.CreateSubdirectory($"{Guid.NewGuid():N}").FullName
     let checkout, packages = Path.Combine(room, "checkout"), Path.Combine(room, "packages")
 
     // The release has passed its checks. A later SDK can have more warnings, and they must not stop it now.
