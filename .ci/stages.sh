@@ -45,8 +45,9 @@ stage_build() {
     ((status == 0)) || dotnet build Swim.sln -p:IsImplicitlyTriggeredBuild=true -p:OptimizeImplicitlyTriggeredBuild=true
 }
 
+# It has a compiler server of its own, because a server keeps the priority of the build that has started it.
 stage_releases() {
-    step dotnet fsi tests/Released/pack.fsx ${SWIM_RELEASES:+"$SWIM_RELEASES"}
+    SharedCompilationId=swim-releases step dotnet fsi tests/Released/pack.fsx ${SWIM_RELEASES:+"$SWIM_RELEASES"}
 }
 
 stage_units() {
@@ -60,35 +61,41 @@ stage_pack() {
 }
 
 # Tests on real sockets mostly wait, and fail if they get the processor too late. So those suites run one at a time, and the
-# deterministic tests take the processor time that they leave.
+# deterministic tests take the processor time that they leave. They come before the stages in the background, because a suite
+# ends with an error if one test takes ten minutes.
 stage_long() {
     local command=(env SWIM_TESTS=long dotnet test Swim.sln --no-build -m:1)
-    behind deterministic test_step "${command[@]}" -p:TestKind=deterministic
+    behind deterministic 10 test_step "${command[@]}" -p:TestKind=deterministic
     test_step "${command[@]}" -p:TestKind=sockets
     finish deterministic
 }
 
 # run_tests SUITE[:TEST]...: this is no stage, but it has a row in the table.
 run_tests() {
-    local suite test filter arguments
+    local suite argument name filter names repeat
+
+    # The report fails if one of these has not run, because a filter that matches nothing is no error for a suite.
+    printf '%s\n' "$@" >"$room/results/requested"
 
     for suite in $(printf '%s\n' "${@%%:*}" | sort -u); do
-        filter='' arguments=''
+        filter='' names='' repeat=()
 
-        for test in "$@"; do
-            [[ $test == "$suite":* ]] || continue
-            test=${test#*:}
-            filter+="${filter:+|}FullyQualifiedName=$test"
-            arguments+=" \"${test//\"/\\\"}\""
+        for argument; do
+            [[ ${argument%%:*} == "$suite" ]] || continue
+            repeat+=("$argument")
+            name=${argument#*:}
+            filter+="${filter:+|}FullyQualifiedName=$name"
+            names+=" \"${name//\"/\"\"}\""
         done
 
-        if ! dotnet build "tests/$suite"; then
-            fail "$suite does not build"
-            printf '%s\n' "$@" | grep -E "^$suite(:|$)" >>"$room/again"
-        elif [ -z "$filter" ]; then
+        step dotnet build "tests/$suite"
+
+        if ((status != 0)); then
+            continue
+        elif grep -qxF "$suite" "$room/results/requested"; then
             SWIM_TESTS=all test_step dotnet test "tests/$suite" --no-build -p:RunsAsProgram=true
         elif grep -q IsExpectoSuite "tests/$suite"/*.?sproj; then
-            ExpectoArgs="--run$arguments" test_step dotnet test "tests/$suite" --no-build
+            ExpectoArgs="--run$names" test_step dotnet test "tests/$suite" --no-build
         else
             test_step dotnet test "tests/$suite" --no-build -p:RunsAsProgram=true --filter "$filter"
         fi

@@ -3,6 +3,7 @@
 module Tier
 
 open System
+open System.Text.RegularExpressions
 open System.Xml
 open System.Xml.Linq
 open Expecto
@@ -26,15 +27,17 @@ let private resultElement (test: FlatTest, summary: Impl.TestSummary) : XElement
         | Impl.Failed reason -> "Fail", reason
         | Impl.Error error -> "Fail", string error
 
-    // The lists of a test stand for its class. XML cannot hold the escape sequences of a terminal.
-    let lists = test.name |> List.take (test.name.Length - 1) |> List.truncate 2
+    // The first list below the suite stands for the class. A dot before a digit is part of a rule's number.
+    let name = String.Join('.', test.name)
+    let list = Regex.Match(name, @"^Swim\.\w+(\.(long\.)?.+?(?=\.\D))?").Value
 
     XElement(
         "test",
-        XAttribute("name", String.Join('.', test.name)),
-        XAttribute("type", String.Join('.', lists)),
+        XAttribute("name", name),
+        XAttribute("type", list),
         XAttribute("time", summary.duration.TotalSeconds),
         XAttribute("result", result),
+        // XML cannot hold the escape sequences of a terminal.
         XElement("message", String.filter XmlConvert.IsXmlChar message)
     )
 

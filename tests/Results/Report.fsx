@@ -29,6 +29,8 @@ type Results =
         Tests: Test list
         /// The suites that have exited with an error, each with those of its tests that have failed in that run.
         FailedSuites: (string * Test list) list
+        /// The arguments of .ci/run that have asked for a suite or a test, and for which no test has a result.
+        Unmatched: string list
     }
 
 let private readTest (suite: string) (element: XElement) : Test option =
@@ -75,14 +77,26 @@ let private readSuite (file: string) : Test list =
     | :? XmlException
     | :? FileNotFoundException -> []
 
+let private argumentOf (test: Test) : string = $"{test.Suite}:{test.Filter}"
+
 let read (folder: string) : Results =
     let files (pattern: string) : string list =
         Directory.GetFiles(folder, pattern, SearchOption.AllDirectories)
         |> List.ofArray
         |> List.sort
 
+    let tests = files "*.xml" |> List.collect readSuite
+
+    let isMatched (argument: string) : bool =
+        tests |> List.exists (fun test -> argument = test.Suite || argument = argumentOf test)
+
     {
-        Tests = files "*.xml" |> List.collect readSuite
+        Tests = tests
+        Unmatched =
+            files "requested"
+            |> Seq.collect File.ReadLines
+            |> Seq.filter (not << isMatched)
+            |> List.ofSeq
         FailedSuites =
             [
                 for file in files "*.failed" do
@@ -107,16 +121,15 @@ let unlistedSkips (allowed: Set<string>) (results: Results) : Test list =
 
 /// The arguments of .ci/run that repeat the failures. A suite is repeated whole if it names no failed test, or more than a command can show.
 let repetition (allowed: Set<string>) (results: Results) : string list =
-    let argument (test: Test) : string = $"{test.Suite}:{test.Filter}"
-
     List.distinct
         [
             for suite, tests in results.FailedSuites do
-                match tests |> List.map argument |> List.distinct with
+                match tests |> List.map argumentOf |> List.distinct with
                 | arguments when arguments.IsEmpty || arguments.Length > 10 -> suite
                 | arguments -> yield! arguments
 
-            yield! unlistedSkips allowed results |> List.map argument
+            yield! unlistedSkips allowed results |> List.map argumentOf
+            yield! results.Unmatched
         ]
 
 let private slowestClasses (results: Results) : string list =
@@ -154,6 +167,9 @@ let private failures (allowed: Set<string>) (results: Results) : string list =
 
         for test in unlistedSkips allowed results do
             $"\n{test.Name} was skipped, and is not in .ci/skipped-tests.txt."
+
+        for argument in results.Unmatched do
+            $"\nNo test has run for {argument}. Write the full name of one test, as a failed run prints it."
     ]
 
 let lines (allowed: Set<string>) (results: Results) : string list =
