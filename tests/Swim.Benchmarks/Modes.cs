@@ -10,6 +10,7 @@ using Swim.Benchmarks.Peers;
 using Swim.Benchmarks.Presence;
 using Swim.Benchmarks.Schedulers;
 using Swim.Benchmarks.SignalR;
+using Swim.Benchmarks.Stores;
 
 namespace Swim.Benchmarks;
 
@@ -63,6 +64,7 @@ internal sealed class Modes
             "peers" => Peers(),
             "signalr" => SignalRMode.RunAsync(_args[1..]),
             StateMode.Name => State(),
+            StoresMode.Name => Stores(),
             _ => null,
         };
 
@@ -189,6 +191,13 @@ internal sealed class Modes
             new(members, work is null ? LimitsMode.Works : [work], rounds, limit),
             _isJson
         );
+    }
+
+    private Task<int> Stores()
+    {
+        var rounds = _options.Number("--rounds", 1, 100) ?? 9;
+        _options.RefuseOthers();
+        return StoresMode.RunAsync(rounds, _isJson);
     }
 
     private Task<int> Presence()

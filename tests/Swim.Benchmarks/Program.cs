@@ -34,6 +34,7 @@ const string Usage = """
     limits [--members N] [--work one-key|many-keys] [--rounds N] [--limit N] [--json]
                                                       rate limiters on 3 and 8 processes, beside RedisRateLimiting; the limit
                                                       is that of the one hot key
+    stores [--rounds N] [--json]                      sessions and short locks in PostgreSQL, beside Redis
     full [BenchmarkDotNet's options]                  every work with BenchmarkDotNet
     """;
 

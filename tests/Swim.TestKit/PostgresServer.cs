@@ -23,10 +23,16 @@ public sealed class PostgresServer : IAsyncDisposable
     private readonly bool _hasSocketFile;
     private readonly bool _countsStatements;
     private readonly Machine? _machine;
+    private readonly bool _isDurable;
     private int _port;
 
-    private PostgresServer(bool hasSocketFile, bool countsStatements, Machine? machine) =>
-        (_hasSocketFile, _countsStatements, _machine) = (hasSocketFile, countsStatements, machine);
+    private PostgresServer(bool hasSocketFile, bool countsStatements, Machine? machine, bool isDurable) =>
+        (_hasSocketFile, _countsStatements, _machine, _isDurable) = (
+            hasSocketFile,
+            countsStatements,
+            machine,
+            isDurable
+        );
 
     public static bool IsInstalled => Programs is not null;
 
@@ -43,13 +49,15 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <param name="hasSocketFile">Also listens on a Unix socket, which needs a short temporary folder without a blank.</param>
     /// <param name="countsStatements">Loads the library of the extension <c>pg_stat_statements</c>.</param>
     /// <param name="machine">The network namespace in which it listens, in place of the loopback address. That needs root.</param>
+    /// <param name="isDurable">Waits for the disk at each commit, as a server in production does.</param>
     public static async Task<PostgresServer> StartAsync(
         bool hasSocketFile = false,
         bool countsStatements = false,
-        Machine? machine = null
+        Machine? machine = null,
+        bool isDurable = false
     )
     {
-        var server = new PostgresServer(hasSocketFile, countsStatements, machine);
+        var server = new PostgresServer(hasSocketFile, countsStatements, machine, isDurable);
         var failure = await server.RunAsync(
             "initdb",
             "--auth=trust",
@@ -111,7 +119,8 @@ public sealed class PostgresServer : IAsyncDisposable
         var log = Path.Combine(_data, "server.log");
         var sockets = _hasSocketFile ? _data : "";
         var settings =
-            $"-p {_port} -c listen_addresses={Address} -c unix_socket_directories={sockets} -c fsync=off"
+            $"-p {_port} -c listen_addresses={Address} -c unix_socket_directories={sockets}"
+            + (_isDurable ? "" : " -c fsync=off")
             + (_countsStatements ? " -c shared_preload_libraries=pg_stat_statements" : "");
         var failure = await RunAsync("pg_ctl", "start", "--wait", "--log", log, "--options", settings);
         return failure is not null && File.Exists(log) ? await File.ReadAllTextAsync(log) : failure;
