@@ -30,6 +30,8 @@ internal sealed class Workplace : IDisposable
             // ASP.NET Core keeps its default keys there, and Swim would warn of those of other applications and pages.
             ["LOCALAPPDATA"] = Path.Combine(_root, "data", $"{Guid.NewGuid():N}"),
             ["NuGetAudit"] = "false",
+            // Microsoft's cache for PostgreSQL asks for a version of a package that not every registry has. The other two are the SDK's default.
+            ["NoWarn"] = "NU1603;1701;1702",
             ["DOTNET_NOLOGO"] = "1",
             ["DOTNET_CLI_UI_LANGUAGE"] = "en",
             // A build process that stays would keep the output of its command open.
