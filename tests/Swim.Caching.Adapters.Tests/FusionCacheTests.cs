@@ -201,7 +201,9 @@ public sealed class FusionCacheTests : IAsyncDisposable
         var load = reader.GetOrSetAsync("a1", _ => pause.HoldAsync("slow"), token: Deadline.Token).AsTask();
         await pause.ReachedAsync();
 
-        await writer.GetOrSetAsync("a1", _ => Task.FromResult("quick"), token: Deadline.Token);
+        // Only a forced refresh is announced without a second level.
+        var forced = writer.CreateEntryOptions(options => options.SkipMemoryCacheRead = true);
+        await writer.GetOrSetAsync("a1", _ => Task.FromResult("quick"), forced, Deadline.Token);
         await reader.HearsAsync(writer);
         pause.End();
 

@@ -88,13 +88,14 @@ internal sealed partial class FusionBackplane(Backplane backplane)
     {
         var key = message.CacheKey!;
 
-        if (
-            message.Action == BackplaneMessageAction.EntrySet
-            && !_memory!.IsTag(key)
-            && Loads.EndedAround(key, message.Timestamp) is { } load
-        )
+        if (message.Action == BackplaneMessageAction.EntrySet && LoadOf(key, message.Timestamp) is { } load)
         {
-            Announce(load, message);
+            // R21.1: without a second level, the others could only drop their copies, and their next loads would drop this one.
+            if (_memory!.HasSecondLevel() || IsForcedRefresh(options))
+            {
+                Announce(load, message);
+            }
+
             return;
         }
 
@@ -116,6 +117,20 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         _subscription = null;
         _memory?.Dispose();
     }
+
+    /// <summary>Whether a load replaces the cached value on purpose, and not because that is missing or old.</summary>
+    private static bool IsForcedRefresh(FusionCacheEntryOptions options) =>
+        options is { SkipMemoryCacheRead: true, SkipMemoryCacheWrite: false };
+
+    /// <summary>
+    /// FusionCache sends the same message for a load as for a Set, and the time of a Set can fall into a load. Without a second level, mistaking
+    /// that Set for the load would lose it, so the caller's flow decides. With one, the time decides, because FusionCache repeats a failed
+    /// write and its message in another flow.
+    /// </summary>
+    private Load? LoadOf(string key, long timestamp) =>
+        !_memory!.HasSecondLevel() ? Loads.EndedInThisFlow(key, timestamp)
+        : _memory.IsTag(key) ? null
+        : Loads.EndedAround(key, timestamp);
 
     /// <summary>
     /// A load changes nothing at the source. So its message concerns only the copies, and does not outdate the loads of other instances.
@@ -154,6 +169,11 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         )
         {
             // FusionCache removes from the memory first, so a reader may have fetched the old value from the second level since.
+            _memory.Drop(key);
+        }
+        else if (!_memory.HasSecondLevel() && Loads.HasStoredSince(key, message.Timestamp))
+        {
+            // FusionCache tells of a change in the background, so a load that it has overtaken may have ended meanwhile.
             _memory.Drop(key);
         }
     }

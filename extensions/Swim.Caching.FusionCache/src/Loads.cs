@@ -27,6 +27,10 @@ internal sealed class Load(string key, long began)
     public bool IsOvertaken => _isOvertaken;
 
     public void Overtake() => _isOvertaken = true;
+
+    /// <summary>Whether this load, which has ended, was loading that key at that time.</summary>
+    public bool Covers(string otherKey, long timestamp) =>
+        key == otherKey && StartTimestamp <= timestamp && timestamp <= EndTimestamp;
 }
 
 /// <summary>The loads that are under way, and the last ones that have ended, whose messages may still come.</summary>
@@ -39,6 +43,9 @@ internal sealed class Loads(Backplane backplane)
     // Keys share these places, and each keeps its latest loads. One that is forgotten is announced like a change.
     private readonly Load?[] _ended = new Load?[4096];
 
+    // FusionCache releases the lock of a key synchronously, in the flow that then publishes the loaded value.
+    private readonly AsyncLocal<Load?> _lastOfFlow = new();
+
     public Load Begin(string key)
     {
         var load = new Load(key, backplane.Removals.Now);
@@ -49,6 +56,7 @@ internal sealed class Loads(Backplane backplane)
     public void End(Load load)
     {
         load.EndTimestamp = FusionMessages.Now;
+        _lastOfFlow.Value = load;
 
         lock (_ended)
         {
@@ -64,10 +72,11 @@ internal sealed class Loads(Backplane backplane)
 
     /// <summary>The load of a key that was under way at this time and has ended.</summary>
     public Load? EndedAround(string key, long timestamp) =>
-        EndedInPlaceOf(key)
-            .FirstOrDefault(load =>
-                load.Key == key && load.StartTimestamp <= timestamp && timestamp <= load.EndTimestamp
-            );
+        EndedInPlaceOf(key).FirstOrDefault(load => load.Covers(key, timestamp));
+
+    /// <summary>The same load, but only if the caller's flow has made it.</summary>
+    public Load? EndedInThisFlow(string key, long timestamp) =>
+        _lastOfFlow.Value is { } load && load.Covers(key, timestamp) ? load : null;
 
     /// <summary>Whether a load of the key had begun at this time, and has since stored its value in either level.</summary>
     public bool HasStoredSince(string key, long timestamp) =>
