@@ -6,6 +6,19 @@ public sealed class CacheWaitingTests : CacheTest
     public CacheWaitingTests() => Options.WaitForAllInstances = true;
 
     [Fact]
+    public void R21_5_More_removals_at_once_than_the_messenger_takes_calls_wait_only_for_the_answers()
+    {
+        var caches = Form(3);
+        var waits = Enumerable.Range(0, 1500).Select(key => caches[0].RemoveAndWait($"{key}")).ToList();
+        waits.Add(caches[0].RemoveAndWait(Price));
+        Assert.DoesNotContain(waits, wait => wait.IsCompleted);
+
+        Cluster.Run(0.05);
+        Assert.All(waits, wait => Assert.True(wait.IsCompleted));
+        Assert.All(caches, cache => Assert.False(cache.Has(Price)));
+    }
+
+    [Fact]
     public async Task It_ends_when_the_slowest_instance_has_applied_the_removal()
     {
         var caches = Form(3);

@@ -12,6 +12,9 @@ internal sealed class InstanceWaits(
     ILogger logger
 )
 {
+    // Each wait calls each instance. The messenger refuses calls beyond twice this number, and their waits would last for MaxStaleTime.
+    private const int MaxCalls = 2048;
+
     private readonly ProcessEnds _ends = ProcessEnds.Of(effects.Member);
     private readonly HashSet<InstanceWait> _waits = [];
 
@@ -19,14 +22,24 @@ internal sealed class InstanceWaits(
     private readonly Dictionary<NodeIdentity, long> _lostAt = [];
     private long _quietUntil;
 
+    // Beyond MaxCalls, further callers share this wait. It makes its calls when another wait ends, or at the next step.
+    private InstanceWait? _shared;
+
     // A forward jump of the time of day need not be a sleep, so it must not shorten a wait for the clocks of others.
     private long Now => effects.Now.Ticks;
 
     public Task<bool> BeginAsync()
     {
-        var wait = new InstanceWait(Now + options.MaxStaleTime.Ticks);
+        var wait = _shared ?? new InstanceWait();
+        wait.Deadline = Now + options.MaxStaleTime.Ticks;
         _waits.Add(wait);
-        Check(wait);
+        _shared = (_waits.Count - 1) * (instances.Snapshot.Members.Count + 1) > MaxCalls ? wait : null;
+
+        if (_shared is null)
+        {
+            Check(wait);
+        }
+
         return wait.Ended.Task;
     }
 
@@ -35,6 +48,8 @@ internal sealed class InstanceWaits(
 
     public void CheckAll()
     {
+        _shared = null;
+
         foreach (var (instance, at) in _lostAt)
         {
             if (Now - at >= options.MaxStaleTime.Ticks || HasEnded(instance))
@@ -130,6 +145,8 @@ internal sealed class InstanceWaits(
 
     public void EndAll()
     {
+        _shared = null;
+
         foreach (var wait in _waits.ToList())
         {
             End(wait, isConfirmed: false);
@@ -140,11 +157,17 @@ internal sealed class InstanceWaits(
     {
         _waits.Remove(wait);
         Pool.Complete(wait.Ended, isConfirmed);
+
+        if (_shared is { } shared)
+        {
+            _shared = null;
+            Check(shared);
+        }
     }
 
-    private sealed class InstanceWait(long deadline)
+    private sealed class InstanceWait
     {
-        public long Deadline => deadline;
+        public long Deadline { get; set; }
 
         public List<NodeIdentity> Asked { get; set; } = [];
 
