@@ -72,6 +72,8 @@ items:
         href: docs/caching.md
       - name: FusionCache, L2 and other caches
         href: docs/other-caches.md
+      - name: Your own cache
+        href: docs/own-cache.md
       - name: Leader election and jobs
         href: docs/jobs.md
       - name: Job reference and cron

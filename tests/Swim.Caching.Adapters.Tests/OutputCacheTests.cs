@@ -164,6 +164,28 @@ public sealed class OutputCacheTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task An_eviction_through_a_wrapped_store_reaches_the_other_instance()
+    {
+        var (writer, reader) = (await StartWrappedAsync(), await StartWrappedAsync());
+        await reader.SetAsync("page", [1], ["tag"], TimeSpan.FromHours(1), Deadline.Token);
+        Assert.NotNull(await reader.GetAsync("page", Deadline.Token));
+
+        await writer.EvictByTagAsync("tag", Deadline.Token);
+        await Instances.UntilAsync(
+            async () => await reader.GetAsync("page", Deadline.Token) is null,
+            "the page is evicted"
+        );
+
+        async Task<IOutputCacheStore> StartWrappedAsync() =>
+            (
+                await _instances.StartAsync(swim =>
+                    swim.AddClusterOutputCache(Instances.NeverExpire).Services.Wrap<IOutputCacheStore>()
+                )
+            ).Services.GetRequiredService<IOutputCacheStore>();
+    }
+
+    [Fact]
     public void A_second_call_is_refused() =>
         Assert.Contains(
             "once",

@@ -58,7 +58,7 @@ internal sealed class Instance : TestHost
     /// <summary>Only its keys that begin with <c>a</c> are shared.</summary>
     public IMemoryCache Memory => Services.GetRequiredService<IMemoryCache>();
 
-    public Backplane Backplane => ((ClusterHybridCache)Cache).Backplane;
+    public Backplane Backplane => Services.GetRequiredService<ClusterHybridCache>().Backplane;
 
     /// <summary>What the caches have logged as warnings and errors.</summary>
     public IEnumerable<string> Warnings =>

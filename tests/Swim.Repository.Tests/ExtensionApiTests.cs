@@ -40,6 +40,7 @@ public sealed class ExtensionApiTests
         "CheckupFinding",
         "CheckupReport",
         "FailedCarriers",
+        "OptionsWatch`1",
         "ProductionCheck",
         // They count and show.
         "AttributeValues",

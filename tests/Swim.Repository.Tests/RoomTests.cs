@@ -194,7 +194,8 @@ public sealed class RoomTests
         {
             ["Backplane"] = [],
             ["Caches"] = ["Backplane"],
-            ["Hosting"] = ["Backplane", "Caches"],
+            ["Invalidation"] = ["Backplane"],
+            ["Hosting"] = ["Backplane", "Caches", "Invalidation"],
         },
         ["Swim.Caching.FusionCache"] = new() { ["."] = [] },
         ["Swim.Caching.OutputCache"] = new() { ["."] = [] },

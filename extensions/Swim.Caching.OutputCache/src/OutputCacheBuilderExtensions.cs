@@ -28,22 +28,13 @@ public static class OutputCacheBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var options = CacheRegistration.OptionsOf(configure);
         var createMemory = TakeOverMemoryStore(builder.Services);
-        var registration = CacheRegistration.Add(
+        var registration = ReplacedService<IOutputCacheStore>.Add(
             builder,
             $"output-cache.{options.Name}",
             options,
-            ResolveStore
-        );
-
-        builder.Services.AddSingleton(services =>
-        {
-            var backplane = registration.BackplaneOf(services);
-            return backplane.Attach(
-                new ClusterOutputStore(backplane, () => (IOutputCacheStore)createMemory(services))
-            );
-        });
-        builder.Services.AddSingleton<IOutputCacheStore>(services =>
-            services.GetRequiredService<ClusterOutputStore>()
+            (services, backplane) =>
+                new ClusterOutputStore(backplane, () => (IOutputCacheStore)createMemory(services)),
+            OtherStore
         );
         builder
             .Services.AddOptions<OutputCacheOptions>()
@@ -77,17 +68,10 @@ public static class OutputCacheBuilderExtensions
         return known.ImplementationFactory;
     }
 
-    private static void ResolveStore(IServiceProvider services)
-    {
-        if (services.GetRequiredService<IOutputCacheStore>() is not ClusterOutputStore)
-        {
-            throw OtherStore();
-        }
-    }
-
     private static InvalidOperationException OtherStore() =>
         new(
             "The service has another IOutputCacheStore than Microsoft's memory store. A shared store, such as Redis, already evicts "
-                + "for all instances. Remove either that store or the call of AddClusterOutputCache."
+                + "for all instances. Remove either that store or the call of AddClusterOutputCache. To wrap the memory store, "
+                + "call AddClusterOutputCache first, and give your wrapper the store of that registration when you create it."
         );
 }

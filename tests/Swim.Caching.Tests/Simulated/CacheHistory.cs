@@ -44,12 +44,15 @@ internal sealed class CacheHistory(double maxStale)
         }
     }
 
-    public void Miss(object instance, string key, double time)
+    /// <param name="mayClearUntil">Until when a fault of this instance's handler is a reason to clear.</param>
+    public void Miss(object instance, string key, double time, double? mayClearUntil = null)
     {
         if (_loadedAt.Remove((instance, key), out var beganAt) && beganAt is { } loadedAt)
         {
             Assert.True(
-                ChangesOf(key).Exists(change => change.Time >= loadedAt - RepeatSeconds) || MayDrop(loadedAt),
+                ChangesOf(key).Exists(change => change.Time >= loadedAt - RepeatSeconds)
+                    || loadedAt <= mayClearUntil
+                    || MayDrop(loadedAt),
                 $"An entry was dropped without a reason: {instance} loaded {key} at {loadedAt:0.000} s, and lacks it at {time:0.000} s."
             );
         }

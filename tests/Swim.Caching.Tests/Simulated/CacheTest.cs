@@ -14,11 +14,13 @@ public abstract class CacheTest
 
     private protected List<VirtualCache> Caches { get; } = [];
 
+    private protected virtual bool HasOwnCaches => false;
+
     /// <summary>Starts an instance that joins through those that run.</summary>
     private protected VirtualCache Start(SwimNodeOptions? options = null)
     {
         var seeds = Caches.Where(one => one.Process.IsRunning && !one.IsStopping).Select(one => one.Machine);
-        Caches.Add(new VirtualCache(Cluster, Cluster.Add(options, [.. seeds]), Options));
+        Caches.Add(new VirtualCache(Cluster, Cluster.Add(options, [.. seeds]), Options, HasOwnCaches));
         return Caches[^1];
     }
 

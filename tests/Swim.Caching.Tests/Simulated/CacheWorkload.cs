@@ -2,7 +2,7 @@ using Swim.Caching;
 
 namespace Swim.Caching.Tests.Simulated;
 
-/// <summary>R21.1 to R21.5: instances read, load slowly and change values. <see cref="CacheHistory"/> judges each hit and each miss.</summary>
+/// <summary>R21.1 to R21.5, R21.8: instances read, load slowly and change values. <see cref="CacheHistory"/> judges each hit and each miss.</summary>
 internal sealed class CacheWorkload : Workload
 {
     // An instance that is heard again is trusted within this time.
@@ -14,6 +14,7 @@ internal sealed class CacheWorkload : Workload
     private readonly HashSet<VirtualCache> _wereReady = [];
     private readonly Dictionary<VirtualCache, double> _catchesUpAt = [];
     private readonly List<(VirtualCache Writer, Task Ended, double Since)> _waits = [];
+    private readonly List<(VirtualCache Cache, double At)> _handlerFaults = [];
 
     public CacheWorkload(FaultRun run)
         : base(run)
@@ -25,6 +26,9 @@ internal sealed class CacheWorkload : Workload
         };
         _history = new CacheHistory(MaxStale) { MayDrop = MayDrop };
     }
+
+    /// <summary>Whether the caches are the application's own, whose handlers sometimes throw or never return.</summary>
+    public bool HasOwnCaches { get; init; }
 
     public override double Pace => 0.3;
 
@@ -60,7 +64,8 @@ internal sealed class CacheWorkload : Workload
 
     public override void Attach(VirtualProcess process)
     {
-        _caches[process] = new VirtualCache(process, _options);
+        _caches[process] = new VirtualCache(process, _options, HasOwnCaches);
+        _caches[process].Own?.Intercept = (call, late) => MaybeFail(_caches[process], call, late);
         _caches[process].Log.OnLog =
             process.Log.OnLog + (entry => Timeline.TellDetail($"  {process}: {entry.Message}"));
     }
@@ -132,6 +137,29 @@ internal sealed class CacheWorkload : Workload
         Assert.True(_history.Hits > 20, $"Only {_history.Hits} reads were hits.");
     }
 
+    private Task? MaybeFail(VirtualCache cache, string call, CancellationToken late)
+    {
+        if (!call.StartsWith("key:", StringComparison.Ordinal) || Random.Next(150) > 0)
+        {
+            return null;
+        }
+
+        var throws = Random.Next(2) == 0;
+        _handlerFaults.Add((cache, Now));
+        Timeline.Tell($"the handler of {cache} {(throws ? "throws" : "hangs")} for {call}");
+        var hanging = new TaskCompletionSource();
+        late.Register(() => cache.Later(hanging.SetResult, 3));
+        return throws ? throw new HandlerFaultException() : hanging.Task;
+    }
+
+    /// <summary>R21.8: a handler is also late while it gets no thread.</summary>
+    private double HandlerTroubleEnd(VirtualCache cache) =>
+        _handlerFaults
+            .Where(fault => fault.Cache == cache)
+            .Select(fault => fault.At + MaxStale)
+            .Append(cache.Process.Scheduler.HeldUpUntil)
+            .Max();
+
     private int CountSilentAt(VirtualProcess process) =>
         Fleet.All.Count(one => process.Member.Snapshot.StandingOf(one.Identity) == Standing.Silent);
 
@@ -147,7 +175,8 @@ internal sealed class CacheWorkload : Workload
     private void RequireShortWait(VirtualCache writer, double since)
     {
         var isDelayed =
-            (MayBeTroubled(since) && !(Run.OnlyFault is { } crash && IsSeen(crash)))
+            _handlerFaults.Exists(fault => fault.At > since - MaxStale)
+            || (MayBeTroubled(since) && !(Run.OnlyFault is { } crash && IsSeen(crash)))
             || Timeline.Has(Harm.Starvation | Harm.DatabaseOutage, since - ReturnSeconds, Now)
             || Fleet.All.Exists(one =>
                 one.EndedAt > since - 15 && Fleet.MayHaveEndedUntold(one, writer.Process)
@@ -166,7 +195,12 @@ internal sealed class CacheWorkload : Workload
 
     private void Read(VirtualCache cache, string key)
     {
-        if (cache.Backplane.IsMemoryOff)
+        // R21.8: after a pause or a lack of threads, the guarantee holds from the next check.
+        if (
+            HasOwnCaches
+                ? Now <= cache.Process.Scheduler.HeldUpUntil + _options.StepPeriod.TotalSeconds
+                : cache.Backplane.IsMemoryOff
+        )
         {
             return;
         }
@@ -183,7 +217,7 @@ internal sealed class CacheWorkload : Workload
             && !cache.Process.Published.Exists(one => one.Name == VirtualCache.Topic)
         )
         {
-            _history.Miss(cache, key, Now);
+            _history.Miss(cache, key, Now, HasOwnCaches ? HandlerTroubleEnd(cache) : null);
         }
 
         var began = Now;
@@ -230,7 +264,10 @@ internal sealed class CacheWorkload : Workload
         // With the option, an instance for which the removal has not waited does not read its memory.
         change.HasWaited = reader =>
             waiting.IsCompleted
-            && ((waiting.Result && IsKnown(reader)) || (_options.WaitForAllInstances && !writer.IsStopping));
+            && (
+                (waiting.Result && IsKnown(reader))
+                || (_options.WaitForAllInstances && !HasOwnCaches && !writer.IsStopping)
+            );
 
         bool IsKnown(object reader) => known.Contains(((VirtualCache)reader).Process.Identity);
     }

@@ -12,20 +12,29 @@ internal sealed class VirtualCache : ILocalCache
     private ClusterMemoryCache _memory = null!;
 
     /// <summary>Starts a new process on the machine.</summary>
-    public VirtualCache(VirtualCluster cluster, VirtualMachine machine, ClusterCacheOptions options)
+    public VirtualCache(
+        VirtualCluster cluster,
+        VirtualMachine machine,
+        ClusterCacheOptions options,
+        bool isOwn = false
+    )
     {
         Prepare(machine);
-        machine.StartWith(process => Attach(process, options));
+        machine.StartWith(process => Attach(process, options, isOwn));
     }
 
     /// <summary>Adds the cache to a process that is starting, on a machine that <see cref="Prepare"/> has seen.</summary>
-    public VirtualCache(VirtualProcess process, ClusterCacheOptions options) => Attach(process, options);
+    public VirtualCache(VirtualProcess process, ClusterCacheOptions options, bool isOwn = false) =>
+        Attach(process, options, isOwn);
 
     public VirtualMachine Machine => Process.Machine;
     public VirtualProcess Process { get; private set; } = null!;
     public Backplane Backplane { get; private set; } = null!;
     public TestLog Log { get; } = new();
-    public IMemoryCache Memory => _memory;
+    public IMemoryCache Memory => (IMemoryCache?)Own ?? _memory;
+
+    /// <summary>The application's own cache (R21.8), if the instance has that in place of the cluster memory cache.</summary>
+    public VirtualOwnCache? Own { get; private set; }
 
     /// <summary>The clearings that have dropped entries. It also counts as one when the key <c>stays</c> expires by itself.</summary>
     public List<ClearReason> Clearings { get; } = [];
@@ -120,13 +129,17 @@ internal sealed class VirtualCache : ILocalCache
             () => Process.Scheduler.Post(() => (IsAvailable ? action : null)?.Invoke())
         );
 
-    private void Attach(VirtualProcess process, ClusterCacheOptions options)
+    private void Attach(VirtualProcess process, ClusterCacheOptions options, bool isOwn)
     {
         Process = process;
-        Log.OnLog = entry => process.Cluster.FailIfCritical(entry with { Level = LogLevel.Critical });
+        Log.OnLog = entry =>
+            process.Cluster.FailIfCritical(
+                entry.Exception is HandlerFaultException ? entry : entry with { Level = LogLevel.Critical }
+            );
         Backplane = new Backplane(process.Context, Topic, options, Log);
         _memory = new ClusterMemoryCache(Backplane, _inner, "");
-        Backplane.Attach(this);
+        Own = isOwn ? new(_inner, new InvalidationPublisher<VirtualOwnCache>(Backplane)) : null;
+        Backplane.Attach<ILocalCache>(Own is null ? this : new ApplicationCache(Backplane, Own));
         Backplane.Start();
     }
 }

@@ -34,6 +34,22 @@ public sealed class LoginRiskTests : IDisposable
         Assert.Contains("SetApplicationName", await second.FindsAsync("login-name"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_wrapper_of_the_provider_is_kept_or_a_warning_names_the_order(bool isWrappedFirst)
+    {
+        await using var site = await LoginSite.StartAsync(
+            isWrappedFirst ? new() { BeforeSwim = Wrap } : new() { Protection = Wrap }
+        );
+
+        Assert.Equal(isWrappedFirst, site.HasLogged(111));
+        Assert.Equal(!isWrappedFirst, site.Services.GetService<IDataProtectionProvider>() is PassingProxy);
+
+        static void Wrap(IDataProtectionBuilder protection) =>
+            protection.Services.Wrap<IDataProtectionProvider>();
+    }
+
     [Fact]
     public async Task New_folders_of_one_deployment_and_a_deployment_with_a_name_get_no_warning()
     {

@@ -26,6 +26,7 @@ internal sealed record SiteSetup
     public bool UsesSwim { get; init; } = true;
     public Action<SwimOptions>? Swim { get; init; }
     public Action<IDataProtectionBuilder>? Protection { get; init; }
+    public Action<IDataProtectionBuilder>? BeforeSwim { get; init; }
 }
 
 /// <summary>One instance of an application with a cookie login and a form, on Kestrel and with a real member.</summary>
@@ -48,6 +49,7 @@ internal sealed class LoginSite : TestWebHost
     {
         Builder.Logging.SetMinimumLevel(LogLevel.Trace);
         var protection = Builder.Services.AddDataProtection();
+        setup.BeforeSwim?.Invoke(protection);
 
         if (setup.UsesSwim)
         {

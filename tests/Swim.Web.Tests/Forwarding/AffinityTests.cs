@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Client;
+using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Hosting;
 using Swim.Web.Tests.Forwarding.Support;
 
@@ -274,6 +275,7 @@ public sealed class AffinityTests : IAsyncLifetime
         builder
             .Services.AddSingleton<IDataProtectionProvider>(_protection)
             .AddDistributedMemoryCache()
+            .Wrap<IDistributedCache>()
             .AddSession();
         builder.Services.AddServerSideBlazor();
     }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Web.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
@@ -43,4 +44,30 @@ public sealed class LocalHubTests : HubFarm
             server.Services.GetService(typeof(HubLifetimeManager<>).MakeGenericType(hub))
         );
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_manager_of_the_application_causes_a_warning_unless_it_has_created_that_of_Swim(
+        bool createsSwims
+    )
+    {
+        var server = await Own(
+                new HubServer(signalR =>
+                {
+                    OnSwim(null)(signalR);
+                    signalR.Services.AddSingleton<HubLifetimeManager<ChatHub>>(services =>
+                        createsSwims
+                            ? ActivatorUtilities.CreateInstance<SwimHubLifetimeManager<ChatHub>>(services)
+                            : new OwnManager()
+                    );
+                })
+            )
+            .StartAsync();
+
+        Assert.Equal(!createsSwims, server.Log.GetSnapshot().Any(entry => entry.Id.Id == 212));
+    }
+
+    private sealed class OwnManager()
+        : DefaultHubLifetimeManager<ChatHub>(NullLogger<DefaultHubLifetimeManager<ChatHub>>.Instance);
 }

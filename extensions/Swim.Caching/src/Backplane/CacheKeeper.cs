@@ -130,13 +130,16 @@ internal sealed class CacheKeeper : Extension
 
         if (key is null)
         {
-            Memory.Clear(ClearReason.Unconfirmed, $"{WhyUnconfirmed()} (MaxStaleTime)");
+            ClearUnconfirmed();
         }
         else
         {
             Memory.Expire(key);
         }
     }
+
+    public void ClearUnconfirmed() =>
+        Memory.Clear(ClearReason.Unconfirmed, $"{WhyUnconfirmed()} (MaxStaleTime)");
 
     /// <summary>Completes within <see cref="ClusterCacheOptions.MaxStaleTime"/> and one step, with false if an instance has not confirmed.</summary>
     public Task<bool> WaitForInstancesAsync() =>
@@ -283,7 +286,7 @@ internal sealed class CacheKeeper : Extension
 
     private void PlanStep()
     {
-        _stepAt = Now.Ticks + Math.Min(_options.MaxStaleTime.Ticks / 10, TimeSpan.TicksPerSecond / 2);
+        _stepAt = Now.Ticks + _options.StepPeriod.Ticks;
         Effects.WakeAt(_stepAt);
     }
 

@@ -63,7 +63,7 @@ internal static partial class CacheLog
     [LoggerMessage(
         10,
         LogLevel.Warning,
-        "Changes of {Cache} reach no other instance, because its default entry options have SkipBackplaneNotifications. Set that on each GetOrSet only"
+        "Changes of {Cache} reach no other instance, because its default entry options have SkipBackplaneNotifications. Remove that option, because Swim's backplane does not need it"
     )]
     public static partial void StaysLocal(ILogger logger, string cache);
 
@@ -73,4 +73,32 @@ internal static partial class CacheLog
         "Changes of the HybridCache with the key {Key} remove its entries at the other instances too, because AddClusterCache includes keyed caches. To keep it local, set IncludeKeyedCaches to false"
     )]
     public static partial void TakenUnasked(ILogger logger, object key);
+
+    [LoggerMessage(
+        12,
+        LogLevel.Warning,
+        "The handler of {Cache} has failed, so it is told to clear everything"
+    )]
+    public static partial void HandlerFailed(ILogger logger, Exception exception, string cache);
+
+    [LoggerMessage(
+        13,
+        LogLevel.Warning,
+        "The handler of {Cache} is too slow for MaxStaleTime, so it is told to clear everything. Let it only drop entries, and check that the thread pool is not starved"
+    )]
+    public static partial void HandlerLate(ILogger logger, string cache);
+
+    [LoggerMessage(
+        14,
+        LogLevel.Warning,
+        "The second level of {Cache} is a {Type}, which seems to wrap the cache of AddDistributedMemoryCache. It would keep values that other instances have removed. Use a shared store, or set DisableDistributedCache in the flags of the entries"
+    )]
+    public static partial void SecondLevelSeemsLocal(ILogger logger, string cache, string type);
+
+    [LoggerMessage(
+        15,
+        LogLevel.Warning,
+        "The HybridCache with the key {Key} is not Microsoft's, so AddClusterCache has left it out. If it wraps a cache of AddKeyedHybridCache, call AddClusterCache before you wrap that"
+    )]
+    public static partial void MayBeLeftOut(ILogger logger, object key);
 }

@@ -55,6 +55,9 @@ public sealed class ClusterCacheOptions
     /// </remarks>
     public bool IncludeKeyedCaches { get; set; } = true;
 
+    /// <summary>The time between two checks of whether the memory can be trusted.</summary>
+    internal TimeSpan StepPeriod => new(Math.Min(MaxStaleTime.Ticks / 10, TimeSpan.TicksPerSecond / 2));
+
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     internal void Validate()
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Swim.Host;
 
 namespace Swim.Caching;
 
@@ -45,6 +46,9 @@ internal sealed class CacheLevels : IKeyedServiceProvider
 
     public bool HasSecondLevel { get; private set; }
 
+    /// <summary>The class of a second level that other instances do not seem to share.</summary>
+    public Type? DoubtfulSecondLevel { get; private set; }
+
     public object? GetService(Type serviceType) =>
         serviceType == typeof(IServiceProvider) ? this
         : serviceType == typeof(IMemoryCache) ? _first
@@ -74,6 +78,9 @@ internal sealed class CacheLevels : IKeyedServiceProvider
         }
 
         HasSecondLevel = true;
+        DoubtfulSecondLevel = OptionsWatch<MemoryDistributedCacheOptions>.SeemsWrappedBy(shared, _services)
+            ? shared.GetType()
+            : null;
         return shared is IBufferDistributedCache buffered
             ? new BufferedSecondLevel(buffered, _backplane.Removals, _writes)
             : new SecondLevel(shared, _backplane.Removals, _writes);

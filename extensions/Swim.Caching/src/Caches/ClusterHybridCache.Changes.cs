@@ -100,7 +100,13 @@ internal partial class ClusterHybridCache
         return hadEntries;
     }
 
-    public void Start() => _ = Levels;
+    public void Start()
+    {
+        if (Levels.DoubtfulSecondLevel is { } type)
+        {
+            CacheLog.SecondLevelSeemsLocal(_backplane.Logger, _backplane.Topic, type.Name);
+        }
+    }
 
     public void Confirmed(TimeSpan age) => _writes.Confirmed(age);
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
@@ -25,7 +26,8 @@ public static class CachingBuilderExtensions
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The method was already called, or the service has a cache other than Microsoft's.
+    /// The method was already called, or the service has a cache other than Microsoft's. Wrap the cache only
+    /// after this call.
     /// </exception>
     /// <example>
     /// <code>
@@ -40,13 +42,18 @@ public static class CachingBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var options = CacheRegistration.OptionsOf(configure);
         builder.Services.AddHybridCache();
-        var inner = TakeOver<HybridCache>(builder.Services, typeof(HybridCacheOptions));
+        var inner = TakeOver<HybridCache>(
+            builder.Services,
+            typeof(HybridCacheOptions),
+            nameof(AddClusterCache)
+        );
 
-        Add<HybridCache, ClusterHybridCache>(
+        ReplacedService<HybridCache>.Add(
             builder,
-            "cache",
+            $"cache.{options.Name}",
             options,
-            (services, backplane) => ContextOverload.CreateCache(backplane, services, CreateInner)
+            (services, backplane) => ContextOverload.CreateCache(backplane, services, CreateInner),
+            () => OtherCache<HybridCache>(nameof(AddClusterCache))
         );
         KeyedCaches.Of(builder.Services).AddAll(builder, options);
         return builder;
@@ -113,29 +120,63 @@ public static class CachingBuilderExtensions
         ArgumentNullException.ThrowIfNull(keyPrefix);
         var options = CacheRegistration.OptionsOf(configure);
         builder.Services.AddMemoryCache();
-        TakeOver<IMemoryCache>(builder.Services, typeof(MemoryCache));
+        TakeOver<IMemoryCache>(builder.Services, typeof(MemoryCache), nameof(AddClusterMemoryCache));
 
-        Add<IMemoryCache, ClusterMemoryCache>(
+        ReplacedService<IMemoryCache>.Add(
             builder,
-            "memory-cache",
+            $"memory-cache.{options.Name}",
             options,
             (services, backplane) =>
                 new ClusterMemoryCache(
                     backplane,
                     new MemoryCache(services.GetRequiredService<IOptions<MemoryCacheOptions>>()),
                     keyPrefix
-                )
+                ),
+            () => OtherCache<IMemoryCache>(nameof(AddClusterMemoryCache))
         );
         return builder;
     }
 
-    internal static InvalidOperationException OtherCache<TService>() =>
+    /// <summary>
+    /// Connects an application's own cache to the other instances. Each text that one instance gives to
+    /// <see cref="ISwimInvalidationPublisher{THandler}"/> reaches the handlers of the others.
+    /// </summary>
+    /// <remarks>
+    /// Within <see cref="ClusterCacheOptions.MaxStaleTime"/>, each handler gets the text or is told to clear
+    /// everything. A further cache needs its own handler class and <see cref="ClusterCacheOptions.Name"/>.
+    /// </remarks>
+    /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
+    /// <param name="configure">Sets the options; null for the defaults.</param>
+    /// <typeparam name="THandler">The handler, which is registered as a singleton unless it is one already.</typeparam>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="InvalidOperationException">The method was already called for this handler or this name.</exception>
+    /// <example>
+    /// <code>
+    /// builder.Services.AddSwim().AddClusterInvalidation&lt;CatalogCache&gt;();
+    /// </code>
+    /// </example>
+    public static ISwimBuilder AddClusterInvalidation<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler
+    >(this ISwimBuilder builder, Action<ClusterCacheOptions>? configure = null)
+        where THandler : class, ISwimInvalidationHandler
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        InvalidationRegistration<THandler>.Add(builder, CacheRegistration.OptionsOf(configure));
+        return builder;
+    }
+
+    internal static InvalidOperationException OtherCache<TService>(string call) =>
         new(
-            $"The service has another {typeof(TService).Name} than Microsoft's. Add it to the cluster once, and register no other."
+            $"The service has another {typeof(TService).Name} than Microsoft's. Add it to the cluster once, and register no other. To wrap the cache, call {call} first, and give your wrapper the cache of that registration when you create it."
         );
 
     /// <summary>Removes the registration of a cache, which must come from the library that has this type.</summary>
-    private static ServiceDescriptor TakeOver<TService>(IServiceCollection services, Type library)
+    private static ServiceDescriptor TakeOver<TService>(
+        IServiceCollection services,
+        Type library,
+        string call
+    )
     {
         var known = services.Last(service =>
             service.ServiceType == typeof(TService) && !service.IsKeyedService
@@ -146,33 +187,10 @@ public static class CachingBuilderExtensions
             != library.Assembly
         )
         {
-            throw OtherCache<TService>();
+            throw OtherCache<TService>(call);
         }
 
         services.Remove(known);
         return known;
-    }
-
-    private static void Add<TService, TCache>(
-        ISwimBuilder builder,
-        string kind,
-        ClusterCacheOptions options,
-        Func<IServiceProvider, Backplane, TCache> create
-    )
-        where TService : class
-        where TCache : TService, ILocalCache
-    {
-        var registration = CacheRegistration.Add(
-            builder,
-            $"{kind}.{options.Name}",
-            options,
-            services =>
-                _ = services.GetRequiredService<TService>() as ILocalCache ?? throw OtherCache<TService>()
-        );
-        builder.Services.AddSingleton<TService>(services =>
-        {
-            var backplane = registration.BackplaneOf(services);
-            return backplane.Attach(create(services, backplane));
-        });
     }
 }

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Text;
 using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Host;
@@ -16,6 +17,7 @@ internal sealed class KeyedCaches
     private readonly IServiceCollection _services;
     private readonly Dictionary<object, CacheRegistration> _taken = [];
     private readonly HashSet<object> _takenUnasked = [];
+    private readonly HashSet<object> _ofOtherClasses = [];
     private bool _areOthersMeantToBeLocal;
 
     private KeyedCaches(IServiceCollection services) => _services = services;
@@ -28,6 +30,7 @@ internal sealed class KeyedCaches
         {
             caches = new KeyedCaches(services);
             services.AddSingleton(caches);
+            OptionsWatch<MemoryDistributedCacheOptions>.AddTo(services);
             services.AddSingleton<IHostedService>(provider => new StartReport(caches, provider));
         }
 
@@ -42,6 +45,10 @@ internal sealed class KeyedCaches
             _areOthersMeantToBeLocal = true;
             return;
         }
+
+        _ofOtherClasses.UnionWith(
+            Keys().Where(key => !_taken.ContainsKey(key) && MayWrapMicrosofts(Last(key)!))
+        );
 
         foreach (var key in LeftOut().Where(key => key != KeyedService.AnyKey).Take(MaxTakenUnasked).ToList())
         {
@@ -73,7 +80,9 @@ internal sealed class KeyedCaches
 
             if (!IsMicrosofts(Last(key)!))
             {
-                throw CachingBuilderExtensions.OtherCache<HybridCache>();
+                throw CachingBuilderExtensions.OtherCache<HybridCache>(
+                    nameof(CachingBuilderExtensions.AddKeyedClusterCache)
+                );
             }
 
             registration = CacheRegistration.Add(builder, topic, options, services => Resolve(services, key));
@@ -88,6 +97,12 @@ internal sealed class KeyedCaches
 
     private static bool IsMicrosofts(ServiceDescriptor service) =>
         service.KeyedImplementationFactory?.Target?.GetType().Assembly == typeof(HybridCacheOptions).Assembly;
+
+    /// <summary>A wrapper is created by a factory. So is FusionCache's adapter, which has a backplane of its own.</summary>
+    private static bool MayWrapMicrosofts(ServiceDescriptor service) =>
+        !IsMicrosofts(service)
+        && service.KeyedImplementationFactory is { } factory
+        && factory.Target?.GetType().Assembly.GetName().Name != "ZiggyCreatures.FusionCache";
 
     /// <summary>A key that does not fit into the name of a message is replaced by its hash.</summary>
     private static string TopicOf(ClusterCacheOptions options, object key)
@@ -131,13 +146,14 @@ internal sealed class KeyedCaches
         );
 
     /// <summary>The keys under which the container gives out Microsoft's cache itself.</summary>
-    private IEnumerable<object> LeftOut() =>
+    private IEnumerable<object> LeftOut() => Keys().Where(key => IsMicrosofts(Last(key)!));
+
+    private IEnumerable<object> Keys() =>
         _services
             .Where(service => service.ServiceType == typeof(HybridCache))
             .Select(service => service.ServiceKey)
             .OfType<object>()
-            .Distinct()
-            .Where(key => IsMicrosofts(Last(key)!));
+            .Distinct();
 
     /// <summary>Names those that were taken unasked, and warns of those that were registered too late. Only the start of the host knows both.</summary>
     private sealed class StartReport(KeyedCaches caches, IServiceProvider services) : IHostedService
@@ -154,6 +170,11 @@ internal sealed class KeyedCaches
             if (caches._areOthersMeantToBeLocal)
             {
                 return Task.CompletedTask;
+            }
+
+            foreach (var key in caches._ofOtherClasses.Except(caches._taken.Keys))
+            {
+                CacheLog.MayBeLeftOut(logger, key);
             }
 
             foreach (var key in caches.LeftOut())

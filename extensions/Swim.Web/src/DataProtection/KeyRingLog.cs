@@ -66,4 +66,11 @@ internal static partial class KeyRingLog
         "The key ring has imported the keys in {Place}, so it accepts the logins of any program with those keys and this application's name, such as a staging copy. Give PersistKeysToSwim a directory at every instance, and revoke the imported keys. If you need those keys, call ImportDefaultKeysToSwim()"
     )]
     public static partial void DefaultKeysUnasked(ILogger logger, string place);
+
+    [LoggerMessage(
+        111,
+        LogLevel.Warning,
+        "PersistKeysToSwim has replaced the application's own IDataProtectionProvider. To wrap that service, call PersistKeysToSwim first"
+    )]
+    public static partial void ProviderDropped(ILogger logger);
 }

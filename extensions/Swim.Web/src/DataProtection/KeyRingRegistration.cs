@@ -32,7 +32,8 @@ internal static class KeyRingRegistration
         services.AddLogging();
         services.AddSingleton(provider => new KeyRingParts(provider, cluster, directory));
         services.AddSingleton(CreateRing);
-        services.AddSingleton<IHostedService>(CreateService);
+        var dropsProvider = HasOwnProtectionProvider(services);
+        services.AddSingleton<IHostedService>(provider => CreateService(provider, dropsProvider));
         services.AddSingleton<IStartupFilter>(provider => new StartupGate(Parts(provider).Waits));
 
         // The first step keeps ASP.NET Core from choosing a repository, and the second finds one that the application has set.
@@ -44,7 +45,7 @@ internal static class KeyRingRegistration
         if (!SetAside<IKeyRingProvider>(services, ServiceLifetime.Transient))
         {
             throw new InvalidOperationException(
-                "PersistKeysToSwim needs ASP.NET Core's own IKeyRingProvider. Register no other."
+                "PersistKeysToSwim needs ASP.NET Core's own IKeyRingProvider. Register no other, and wrap it only after this call."
             );
         }
 
@@ -88,8 +89,22 @@ internal static class KeyRingRegistration
         return true;
     }
 
-    private static KeyRingService CreateService(IServiceProvider services)
+    private static bool HasOwnProtectionProvider(IServiceCollection services) =>
+        services.LastOrDefault(one =>
+            one.ServiceType == typeof(IDataProtectionProvider) && !one.IsKeyedService
+        )
+            is { } known
+        && known.ImplementationFactory?.Target?.GetType().Assembly != typeof(XmlKeyManager).Assembly;
+
+    private static KeyRingService CreateService(IServiceProvider services, bool dropsProvider)
     {
+        if (dropsProvider)
+        {
+            KeyRingLog.ProviderDropped(
+                services.GetRequiredService<ILoggerFactory>().CreateLogger(KeyRingService.LogCategory)
+            );
+        }
+
         // Reading the options completes the parts, which must happen before the member starts.
         _ = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
         return new KeyRingService(Parts(services), services.GetService<IHostApplicationLifetime>());

@@ -27,6 +27,9 @@ internal sealed class HubBackplane
 
     public LocalHub HubNamed(string name) => _parts.Hubs.GetOrAdd(name);
 
+    /// <summary>Whether a lifetime manager of Swim has been created for this hub.</summary>
+    public bool HasHub(string name) => _parts.Hubs.All.Any(hub => hub.Name == name);
+
     /// <summary>Completes when the other instances know this one, or when it has waited long enough for that.</summary>
     public Task WaitUntilReadyAsync() => _parts.Start.WaitAsync();
 

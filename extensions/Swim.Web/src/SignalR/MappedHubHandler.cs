@@ -30,9 +30,27 @@ internal sealed class MappedHubHandler<
     )
         : base(manager, protocols, allHubs, thisHub, loggers, users, scopes)
     {
+        // SignalR's own manager is the usual way to keep a hub local.
+        if (manager.GetType() == typeof(DefaultHubLifetimeManager<THub>))
+        {
+            return;
+        }
+
+        var backplane = services.GetRequiredService<HubBackplane>();
+        var hub = typeof(THub).ToString();
+
         if (manager is not DefaultHubLifetimeManager<THub>)
         {
-            MappedHubs.Note(services.GetRequiredService<HubBackplane>(), typeof(THub).ToString());
+            MappedHubs.Note(backplane, hub);
+        }
+
+        if (!backplane.HasHub(hub) && !services.GetServices<KeptLocalHub>().Contains(new(typeof(THub))))
+        {
+            SignalRLog.OtherManager(
+                loggers.CreateLogger(HubBackplaneTelemetry.LogCategory),
+                hub,
+                manager.GetType().Name
+            );
         }
     }
 }

@@ -89,4 +89,11 @@ internal static partial class SignalRLog
         "A client has connected before all other instances know this one, so it may miss their next SignalR messages. The seeds or another instance do not answer, or a machine is short of processor time"
     )]
     public static partial void ConnectedEarly(ILogger logger);
+
+    [LoggerMessage(
+        212,
+        LogLevel.Warning,
+        "The hub {Hub} does not use Swim's backplane, because its HubLifetimeManager is a {Manager}. To wrap that service, call AddSignalR().AddSwim() first. If the hub is meant to do without Swim, call ExcludeFromSwim"
+    )]
+    public static partial void OtherManager(ILogger logger, string hub, string manager);
 }

@@ -3,9 +3,11 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Session;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Swim.Host;
 
 namespace Swim.Yarp;
 
@@ -37,7 +39,11 @@ internal sealed class InstanceAffinity(
     // It is null unless sessions are in memory, because every instance can read those of a shared store.
     private readonly CookieBuilder? _session =
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(ISessionStore)) == true
-        && services.GetService<IDistributedCache>() is MemoryDistributedCache
+        && services.GetService<IDistributedCache>() is { } store
+        && (
+            store is MemoryDistributedCache
+            || OptionsWatch<MemoryDistributedCacheOptions>.SeemsWrappedBy(store, services)
+        )
             ? services.GetRequiredService<IOptions<SessionOptions>>().Value.Cookie
             : null;
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.Caching.Memory;
 using Swim.Host;
 using Swim.Yarp;
 
@@ -30,6 +31,7 @@ public static class SwimAffinityBuilderExtensions
         }
 
         services.AddSingleton(new SatisfiedCheck(ProductionCheck.NoAffinity));
+        OptionsWatch<MemoryDistributedCacheOptions>.AddTo(services);
         services.AddSingleton<InstanceToken>();
         services.AddSingleton<InstanceAffinity>();
         services.AddSingleton<MatcherPolicy, EarlySendPolicy>();

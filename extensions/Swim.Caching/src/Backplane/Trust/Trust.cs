@@ -55,7 +55,8 @@ internal sealed class Trust
         set => _isAnyAbsent = value;
     }
 
-    private long CompleteAt => Math.Max(ConfirmedAt, ClearedAt);
+    /// <summary>The memory has no value that was removed before this time.</summary>
+    public long CompleteAt => Math.Max(ConfirmedAt, ClearedAt);
 
     /// <summary>Whether the others still wait for this instance. They stop that once they have not heard it for the same time.</summary>
     public bool IsAwaitedAt(long timeOfDay) =>
