@@ -8,6 +8,8 @@ internal sealed record CacheVariant(string System, bool WaitsForAll)
     public static readonly CacheVariant Fusion = new("fusion", false);
     public static readonly CacheVariant Swim = new("swim", false);
     public static readonly CacheVariant WaitingSwim = new("swim", true);
+    public static readonly CacheVariant OwnWithSwim = new("own-swim", false);
+    public static readonly CacheVariant OwnWithRedis = new("own-redis", false);
 
     public override string ToString() => WaitsForAll ? $"{System} with WaitForAllInstances" : System;
 }

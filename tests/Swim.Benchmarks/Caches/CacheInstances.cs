@@ -41,7 +41,17 @@ internal sealed class SwimCacheInstance(IHost host, int instances) : ICacheInsta
 
     public bool IsReady => _cluster.Members.Count == instances - 1;
 
-    public static async Task<ICacheInstance> StartAsync(CacheSetup setup)
+    public static async Task<ICacheInstance> StartAsync(CacheSetup setup) =>
+        new SwimCacheInstance(
+            await StartHostAsync(
+                setup,
+                swim =>
+                    swim.AddClusterCache(options => options.WaitForAllInstances = setup.Variant.WaitsForAll)
+            ),
+            setup.Instances
+        );
+
+    public static async Task<IHost> StartHostAsync(CacheSetup setup, Action<ISwimBuilder> addCache)
     {
         string[] seeds = setup.FirstAddress is { } seed ? [$"--Swim:Seeds={seed}"] : [];
         var builder = new HostApplicationBuilder(
@@ -51,12 +61,10 @@ internal sealed class SwimCacheInstance(IHost host, int instances) : ICacheInsta
                 Args = ["--Swim:Bind=127.0.0.1:0", $"--Swim:Keys={setup.Key}", .. seeds],
             }
         );
-        builder
-            .Services.AddSwim()
-            .AddClusterCache(options => options.WaitForAllInstances = setup.Variant.WaitsForAll);
+        addCache(builder.Services.AddSwim());
         var host = builder.Build();
         await host.StartAsync();
-        return new SwimCacheInstance(host, setup.Instances);
+        return host;
     }
 
     public ValueTask<string> ReadAsync(string key, string loaded) =>

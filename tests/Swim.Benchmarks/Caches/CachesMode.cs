@@ -48,11 +48,9 @@ internal sealed class CachesMode(CachesOptions options)
             );
         }
 
-        if (options.Variants.Contains(CacheVariant.Fusion) && !RedisServer.IsInstalled)
+        if (options.Variants.Any(variant => variant != CacheVariant.Swim) && !RedisServer.IsInstalled)
         {
-            throw new BenchmarkException(
-                $"{RedisServer.Missing} Or leave FusionCache out with `--system swim`."
-            );
+            throw new BenchmarkException($"{RedisServer.Missing} Or leave Redis out with `--system swim`.");
         }
 
         foreach (var instances in options.Instances)

@@ -6,9 +6,10 @@ namespace Swim.Benchmarks.Caches;
 internal sealed record CachesOptions
 {
     public const string Usage = """
-        caches [--system swim|fusion] [--instances N] [--json]
+        caches [--system swim|fusion|own] [--instances N] [--json]
                                                           caches beside FusionCache with Redis, in separate processes: from a
-                                                          removal to a miss, and a local hit; 17 minutes; not on Windows
+                                                          removal to a miss, and a local hit; 17 minutes; not on Windows;
+                                                          own is an application's own cache, with Swim and with Redis's pub/sub
         """;
 
     public CacheVariant[] Variants { get; private init; } = [CacheVariant.Swim, CacheVariant.Fusion];
@@ -23,7 +24,11 @@ internal sealed record CachesOptions
             ["--json", .. var rest] => Parse(rest) with { IsJson = true },
             ["--system", "swim", .. var rest] => Parse(rest) with { Variants = [CacheVariant.Swim] },
             ["--system", "fusion", .. var rest] => Parse(rest) with { Variants = [CacheVariant.Fusion] },
-            ["--system", ..] => throw new FormatException("--system needs swim or fusion."),
+            ["--system", "own", .. var rest] => Parse(rest) with
+            {
+                Variants = [CacheVariant.OwnWithSwim, CacheVariant.OwnWithRedis],
+            },
+            ["--system", ..] => throw new FormatException("--system needs swim, fusion or own."),
             ["--instances", var word, .. var rest]
                 when int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
                     && count is >= 2 and <= 32 => Parse(rest) with

@@ -23,9 +23,10 @@ internal sealed class InstanceProgram(ICacheInstance cache)
         }
 
         await using var cache =
-            setup.Variant == CacheVariant.Fusion
-                ? await FusionCacheInstance.StartAsync(setup)
-                : await SwimCacheInstance.StartAsync(setup);
+            setup.Variant == CacheVariant.Fusion ? await FusionCacheInstance.StartAsync(setup)
+            : setup.Variant == CacheVariant.OwnWithSwim ? await OwnCacheWithSwim.StartAsync(setup)
+            : setup.Variant == CacheVariant.OwnWithRedis ? await OwnCacheWithRedis.StartAsync(setup)
+            : await SwimCacheInstance.StartAsync(setup);
         var program = new InstanceProgram(cache);
         await CommandLoop.RunAsync<CacheCommand>(
             cache.Address,
