@@ -70,9 +70,22 @@ public sealed class InvalidationTests
                 .StartedAsync();
     }
 
+    [Fact]
+    public async Task A_publish_after_the_stop_causes_a_warning()
+    {
+        await using var only = await Instance.StartAsync(
+            null,
+            new Setup { After = swim => swim.AddClusterInvalidation<Handler<int>>() }
+        );
+        await only.StopAsync(Deadline.Token);
+        await Of<int>(only).Others.PublishAsync("late", Deadline.Token);
+
+        await only.WarnsAsync("after its member had stopped");
+    }
+
     [Theory]
     [InlineData(true, "must be a singleton")]
-    [InlineData(false, "Register it as AddSingleton<ISwimInvalidationHandler>(services =>")]
+    [InlineData(false, "Write the handler as a separate class")]
     public async Task A_handler_of_which_the_application_would_get_another_object_fails_the_start(
         bool isScoped,
         string advice

@@ -222,6 +222,10 @@ internal sealed class CacheKeeper : Extension
         {
             WarnOfLoss(WhyUnconfirmed());
         }
+        else if (_mayWarnOfLoss)
+        {
+            Sender.WarnOfNextRemoval();
+        }
 
         _isStopped = true;
         Memory.Metrics.Stop();

@@ -28,6 +28,7 @@ internal sealed class RemovalSender(
     private volatile bool _hasSent;
     private volatile bool _isReady;
     private bool _hasLoggedLoss;
+    private bool _warnsOfNextRemoval;
 
     /// <summary>Whether the member knows the other instances, and they know it.</summary>
     public bool IsReady
@@ -50,6 +51,11 @@ internal sealed class RemovalSender(
     /// <summary>Sends removals without waiting. If too many wait for room, it returns a task that callers should await if they can.</summary>
     public Task? Send(ReadOnlySpan<Removal> removals)
     {
+        if (_warnsOfNextRemoval && Interlocked.Exchange(ref _warnsOfNextRemoval, false))
+        {
+            CacheLog.NotDelivered(logger, effects.Topic.Name, "they were made after its member had stopped");
+        }
+
         _witness.CountRemoval();
         memory.Metrics.Sent(removals.Length);
         memory.History.Sent(removals.Length);
@@ -68,6 +74,9 @@ internal sealed class RemovalSender(
             }
         }
     }
+
+    /// <summary>The member has stopped, so any further removal is lost.</summary>
+    public void WarnOfNextRemoval() => Volatile.Write(ref _warnsOfNextRemoval, true);
 
     public void ResendIfLost()
     {

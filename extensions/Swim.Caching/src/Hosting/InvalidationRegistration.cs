@@ -70,7 +70,7 @@ internal static class InvalidationRegistration<
         if (own?.ImplementationType is not null && second?.ServiceType.Name is { } service)
         {
             throw new InvalidOperationException(
-                $"The {service} of this service would be a second {Name}, which gets no invalidations. Register it as AddSingleton<{service}>(services => services.GetRequiredService<{Name}>())."
+                $"The {service} of this service would be a second {Name}, which gets no invalidations. Write the handler as a separate class, which takes your cache in its constructor."
             );
         }
     }
