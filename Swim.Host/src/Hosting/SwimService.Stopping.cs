@@ -5,6 +5,8 @@ namespace Swim.Host;
 /// <content>The end of the member, which comes before that of any other service of the host.</content>
 internal sealed partial class SwimService : IStoppingHost
 {
+    private HandoverDeadline? _handoverDeadline;
+
     /// <summary>Whether the host stops, and the member told the others to send it no new work.</summary>
     public bool IsDraining { get; private set; }
 
@@ -19,12 +21,23 @@ internal sealed partial class SwimService : IStoppingHost
 
         try
         {
+            _handoverDeadline ??= HandoverDeadline.Begin(services, Context.StopClock);
             await node.Stop.BeginAsync(this, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {
             // Disposing tries once more, and logs if it fails.
         }
+    }
+
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        using var deadline = _handoverDeadline?.CreateSource();
+        using var first = CancellationTokenSource.CreateLinkedTokenSource(
+            deadline?.Token ?? CancellationToken.None,
+            cancellationToken
+        );
+        await DisposeAsync(first.Token).ConfigureAwait(false);
     }
 
     /// <summary>Ends the member of a test host without any farewell. The host's later stop then finds nothing to do.</summary>

@@ -221,8 +221,6 @@ internal sealed partial class SwimService(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync(cancellationToken);
-
     /// <summary>A container that has only resolved a feature, as in a unit test, may be disposed in this way.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 

@@ -51,7 +51,7 @@ internal sealed class MemberStop(
     }
 
     /// <summary>The extensions finish once more, because the last requests may have made new work.</summary>
-    /// <param name="shutdown">Is cancelled when the host's time is up, and then ends a handover that still advances.</param>
+    /// <param name="shutdown">Is cancelled shortly before the host's time is up, and then ends a handover that still advances.</param>
     public async Task EndAsync(IStoppingHost host, CancellationToken shutdown)
     {
         using (var limit = new CancellationTokenSource(Leaving.UsualTime, scheduler.Clock))
