@@ -81,6 +81,11 @@ internal abstract record Finding
         string[] FailedProviders
     ) : Finding;
 
+    /// <summary>R16.13: a request for a seed has reached this member, or another that may advertise a different address.</summary>
+    /// <param name="Seed">The address that was asked; null if the answer does not tell.</param>
+    /// <param name="Member">The member that has got the request.</param>
+    public sealed record SeedAnswered(NodeIdentity? Seed, NodeIdentity Member) : Finding;
+
     /// <summary>R25.4: this member has met more than half of the instances that its seeds stand for.</summary>
     public sealed record SeedQuorumReached : Finding;
 

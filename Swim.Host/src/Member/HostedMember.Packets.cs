@@ -16,6 +16,8 @@ internal sealed partial class HostedMember : IGuardedMember
 
     public PeerPaths Paths => field ??= new(this);
 
+    public SeedAliases Aliases => field ??= new(this);
+
     public void ReceiveDatagram(Moment now, ReadOnlySpan<byte> envelope, NodeIdentity source)
     {
         SetTime(now);
@@ -101,8 +103,20 @@ internal sealed partial class HostedMember : IGuardedMember
         }
     }
 
-    public void SendDatagram(NodeIdentity to, ReadOnlySpan<byte> packet) =>
-        Send(to, Guard.Wrap(to, packet, PacketChannel.Datagram), null);
+    public void SendDatagram(NodeIdentity to, ReadOnlySpan<byte> packet)
+    {
+        var envelope = Guard.Wrap(to, packet, PacketChannel.Datagram);
+        Aliases.NoteSent(to, PacketChannel.Datagram);
+
+        if (Aliases.IsAlias(to) && !IsOutOfReach(to, null))
+        {
+            _effects.SendFromNewPort(to, envelope);
+        }
+        else
+        {
+            Send(to, envelope, null);
+        }
+    }
 
     /// <summary>Sends a packet over the given connection, or else over one that this member opens. Returns false if it has not tried.</summary>
     public bool SendFrame(
@@ -117,6 +131,7 @@ internal sealed partial class HostedMember : IGuardedMember
             return false;
         }
 
+        Aliases.NoteSent(to, PacketChannel.Stream);
         var longPackets = Paths.LongPacketsTo(to);
 
         if (over is { IsIncoming: true, IsNarrow: false })
@@ -167,6 +182,14 @@ internal sealed partial class HostedMember : IGuardedMember
     void IGuardedMember.TryAddress(NodeIdentity newcomer) =>
         new PathPacket(this, newcomer) { Purpose = StreamPurpose.Announce }.Send();
 
+    void IGuardedMember.NoteHello(NodeIdentity sender)
+    {
+        if (Instance.ConnectionState == ConnectionState.Idle)
+        {
+            Notice(new Finding.SeedAnswered(null, sender));
+        }
+    }
+
     void IGuardedMember.CountCopy() => Telemetry.Refused(SwimError.Replayed);
 
     void IGuardedMember.TakeKeys(KeyState keys) => Notice(new Finding.LaterKeys(keys));
@@ -182,9 +205,14 @@ internal sealed partial class HostedMember : IGuardedMember
             return SwimError.None;
         }
 
-        if (Instance.ConnectionState == ConnectionState.Idle && IsIntercepted(packet, connection))
+        if (
+            SigningCodec.AnnounceIn(packet) is { } announce
+            && PacketFrame.IsValid(packet)
+            && IsIntercepted(announce, connection)
+        )
         {
-            return SwimError.None;
+            // An own request that has come back does not show that a path to any other member works.
+            return announce.Source == Identity ? SwimError.DataFromOurselves : SwimError.None;
         }
 
         var error = connection is null
@@ -230,12 +258,12 @@ internal sealed partial class HostedMember : IGuardedMember
     private static PacketChannel ChannelOf(StreamConnection? connection) =>
         connection is null ? PacketChannel.Datagram : PacketChannel.Stream;
 
-    private bool IsIntercepted(ReadOnlySpan<byte> packet, StreamConnection? connection)
-    {
-        var channel = ChannelOf(connection);
-        return SigningCodec.HeaderOf(packet) is { Kind: MessageKind.Announce } header
-            && _features.Any(feature => feature.InterceptsAnnounce(header.Source, channel));
-    }
+    private bool IsIntercepted(PacketHeader<NodeIdentity> announce, StreamConnection? connection) =>
+        (!Guard.IsOff && Networks.Allows(announce.Source) && Aliases.TryHandle(announce, connection))
+        || (
+            Instance.ConnectionState == ConnectionState.Idle
+            && _features.Any(feature => feature.InterceptsAnnounce(announce.Source, ChannelOf(connection)))
+        );
 
     /// <summary>
     /// Nothing is sent outside the allowed networks (R18.6); an open connection has passed that check. And a member that waits on loopback

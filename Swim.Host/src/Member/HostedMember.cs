@@ -93,6 +93,7 @@ internal sealed partial class HostedMember
         [
             new MembershipLog(this),
             .. Paths.Features,
+            Aliases,
             .. Options.FastCrashDetection ? new Feature[] { new CrashWatch(this) } : [],
             .. features.OfType<Feature>(),
             Repeats,

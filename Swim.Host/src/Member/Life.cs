@@ -53,6 +53,25 @@ internal sealed record Life
     /// </summary>
     public bool IsStopping { get; private init; }
 
+    /// <summary>
+    /// R17.12: whether it can take work, unless it is defunct. A member that acts alone can once it has no seed to wait for. That stays so
+    /// whatever later instances do, because a new pod that fails must not take the running one out of service.
+    /// </summary>
+    public bool CanServe { get; private init; }
+
+    /// <summary>Whether it has ever known another member, or has ceased to look for one. A rejoin does not reset this.</summary>
+    public bool HasEndedSearch { get; private init; }
+
+    public Readiness Readiness =>
+        Stage switch
+        {
+            LifeStage.Down => Readiness.DeclaredDown,
+            LifeStage.Left or LifeStage.Stopped => Readiness.Left,
+            _ when CanServe => Readiness.Ready,
+            LifeStage.Fetching => Readiness.Fetching,
+            _ => Readiness.Unadmitted,
+        };
+
     /// <summary>Whether it has known no other member since its start or its rejoin.</summary>
     public bool HasMetNobody => Stage is LifeStage.Seeking or LifeStage.Alone;
 
@@ -97,12 +116,26 @@ internal sealed record Life
             (_, LifeStage.Stopped) => this with { HoldsWrites = false, IsStopping = false },
             _ => throw new InvalidOperationException($"A member cannot go from {Stage} to {next}."),
         };
-        return (life with { Stage = next }).Settled();
+        life = life with
+        {
+            Stage = next,
+            CanServe = next == LifeStage.Ready || (next == LifeStage.Alone && HasEndedSearch),
+            HasEndedSearch = HasEndedSearch || next > LifeStage.Alone,
+        };
+        return life.Settled();
     }
 
     /// <summary>A member that has acted alone, and now lets a newcomer in, has all that there is. Any other member must fetch the items.</summary>
     /// <param name="joins">Whether the state may be elsewhere.</param>
-    public Life Meet(bool joins) => Become(HoldsWrites || joins ? LifeStage.Fetching : LifeStage.Ready);
+    /// <param name="isNewcomer">Whether the other is no older. A member that has begun the cluster keeps serving while it syncs with such a one.</param>
+    public Life Meet(bool joins, bool isNewcomer = false)
+    {
+        var met = Become(HoldsWrites || joins ? LifeStage.Fetching : LifeStage.Ready);
+        return met with { CanServe = met.CanServe || (CanServe && isNewcomer && !HasEndedSearch) };
+    }
+
+    /// <summary>It acts alone, and has no seed to wait for.</summary>
+    public Life ServeAlone() => this with { CanServe = true };
 
     public Life ReleaseWrites() => (this with { HoldsWrites = false }).Settled();
 

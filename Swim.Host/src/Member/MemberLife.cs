@@ -25,7 +25,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
         var snapshot = instance.Snapshot;
         var current = snapshot.ConnectionState switch
         {
-            ConnectionState.Active when life.HasMetNobody => life.Meet(Joins(life, snapshot)),
+            ConnectionState.Active when life.HasMetNobody => Meet(life, snapshot),
             ConnectionState.Defunct when snapshot.HasLeft && life.Stage < LifeStage.Left => life.Become(
                 LifeStage.Left
             ),
@@ -41,7 +41,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
         // The snapshot does not show a first member that has left again within the same step.
         if (kind == SwimEventKind.Active && _life.HasMetNobody)
         {
-            Publish(_life.Meet(Joins(_life, instance.Snapshot)));
+            Publish(Meet(_life, instance.Snapshot));
         }
         else if (kind == SwimEventKind.Defunct)
         {
@@ -54,6 +54,9 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
 
     /// <summary>Runs the writes that wait, so it must not be called in the middle of a step.</summary>
     public void ReleaseWrites() => Publish(Now.ReleaseWrites());
+
+    /// <inheritdoc cref="Life.ServeAlone"/>
+    public void ServeAlone() => Publish(Now.ServeAlone());
 
     public void BeginStop() => Publish(Now.BeginStop());
 
@@ -76,18 +79,16 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
     public void WhenWritable(Action write) => When(life => !life.HoldsWrites, write);
 
     /// <summary>
-    /// R17.7: whether the state may be elsewhere, although this member has let the other in. That is so while it still seeks a cluster, and if the
+    /// R17.7: the state may be elsewhere, although this member has let the other in. That is so while it still seeks a cluster, and if the
     /// other is older.
     /// </summary>
-    private bool Joins(Life life, SwimSnapshot<NodeIdentity> snapshot) =>
-        snapshot.IsInFirstSync
-        || (
-            instance.Config.Syncs
-            && (
-                life.Stage == LifeStage.Seeking
-                || snapshot.Members.Any(one => IsOlder(one.Identity, snapshot.Identity))
-            )
-        );
+    private Life Meet(Life life, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var isOlder = snapshot.Members.Any(one => IsOlder(one.Identity, snapshot.Identity));
+        var joins =
+            snapshot.IsInFirstSync || (instance.Config.Syncs && (life.Stage == LifeStage.Seeking || isOlder));
+        return life.Meet(joins, isNewcomer: !isOlder);
+    }
 
     private static bool IsOlder(NodeIdentity other, NodeIdentity own) =>
         other.Generation + ClockToleranceMicroseconds < own.Generation;

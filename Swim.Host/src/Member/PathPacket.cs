@@ -10,6 +10,9 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
     /// <summary>The number of the Ping, which belongs to no probe.</summary>
     public uint Number { get; init; }
 
+    /// <summary>Without a record it is only a header, which any stranger may get (R18.4).</summary>
+    public bool HasRecord { get; init; } = true;
+
     /// <summary>The packet repeats this member's record until it has so many bytes.</summary>
     public int MinLength { get; init; }
 
@@ -26,7 +29,7 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
         Array.Fill(records, instance.OwnRecord);
         var packet = new Packet<NodeIdentity>(
             new(member.Identity, instance.Incarnation, to, Kind, default, Number, 0),
-            records,
+            HasRecord ? records : [],
             ArraySegment<ReadOnlyMemory<byte>>.Empty,
             0,
             null,

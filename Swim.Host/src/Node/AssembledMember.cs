@@ -68,7 +68,7 @@ internal sealed class AssembledMember
             new ClockFollower(Member),
             new Displacements(Member),
             .. Handovers.Features,
-            new Arrival(Member, hasSeeds),
+            new Arrival(Member, Joiner),
             Joiner,
             silent,
             Joiner is null ? null : new VacantSeeds(Member),
@@ -124,16 +124,7 @@ internal sealed class AssembledMember
     public Joiner? Joiner { get; }
 
     /// <summary>Says whether the member can take work, as far as its life decides that. Any thread may call it.</summary>
-    public Readiness ReadReadiness() =>
-        Member.Life.Now.Stage switch
-        {
-            LifeStage.Down => Readiness.DeclaredDown,
-            LifeStage.Left or LifeStage.Stopped => Readiness.Left,
-            LifeStage.Seeking => Readiness.Unadmitted,
-            _ when Diagnosis.Joining.IsUnanswered => Readiness.Unadmitted,
-            LifeStage.Fetching => Readiness.Fetching,
-            _ => Readiness.Ready,
-        };
+    public Readiness ReadReadiness() => Member.Life.Now.Readiness;
 
     private static HostedMember Create(
         SwimNodeOptions options,
@@ -172,6 +163,7 @@ internal sealed class AssembledMember
         );
         var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());
         signatures?.Self = () => (instance.Identity, instance.Incarnation);
+        var life = Life.AtStart(seeks: hasSeeds && options.AloneAfter > TimeSpan.Zero, options.Config.Syncs);
         member = new HostedMember(
             options,
             world.Keys,
@@ -179,7 +171,7 @@ internal sealed class AssembledMember
             world.Clock,
             world.Telemetry,
             world.Effects,
-            Life.AtStart(seeks: hasSeeds && options.AloneAfter > TimeSpan.Zero, options.Config.Syncs)
+            hasSeeds ? life : life.ServeAlone()
         );
         member.Metadata.PublicKey = signatures?.PublicKey ?? default;
         member.Metadata.Traits = new(LosesKeys: world.Keys.Count > 0 && !world.CanSaveKeys);

@@ -179,6 +179,9 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         return Packets.Send(to, data);
     }
 
+    public void SendFromNewPort(NodeIdentity to, ReadOnlySpan<byte> data) =>
+        Packets.SendFromNewPort(to.EndPoint, data);
+
     public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use) =>
         Streams!.Send(to, data, over, use);
 

@@ -27,7 +27,7 @@ internal sealed class UdpTransport : IDisposable
     private readonly DestinationAddress _destination;
     private readonly int _bufferSize;
     private volatile bool _isDisposed;
-    private (bool IsIPv4, byte[] Message)? _source;
+    private (bool IsIPv4, IPAddress Address, byte[] Message)? _source;
 
     public UdpTransport(SwimNodeOptions options, NodeTelemetry telemetry)
     {
@@ -88,7 +88,7 @@ internal sealed class UdpTransport : IDisposable
     public void SendFrom(IPAddress? address) =>
         _source =
             address is not null && OperatingSystem.IsLinux()
-                ? (SwimNodeOptions.IsIPv4(address), Linux.SourceMessage(address))
+                ? (SwimNodeOptions.IsIPv4(address), address, Linux.SourceMessage(address))
                 : null;
 
     public bool TryTake(out Datagram datagram) => _received.Reader.TryRead(out datagram);
@@ -177,6 +177,35 @@ internal sealed class UdpTransport : IDisposable
                     or SocketError.AddressNotAvailable
                     or SocketError.AccessDenied
                 );
+        }
+    }
+
+    /// <inheritdoc cref="IMemberEffects.SendFromNewPort"/>
+    public void SendFromNewPort(IPEndPoint destination, ReadOnlySpan<byte> data)
+    {
+        if (IsCutOff || IsSeparatedFrom?.Invoke(destination) == true)
+        {
+            return;
+        }
+
+        try
+        {
+            using var socket = new Socket(destination.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+
+            // Firewalls and AllowedNetworks expect the address from which the other datagrams come.
+            var source = _source?.Address ?? LocalEndPoint.Address;
+
+            if (source.AddressFamily == destination.AddressFamily)
+            {
+                socket.Bind(new IPEndPoint(source, 0));
+            }
+
+            socket.SendTo(data, destination);
+            _telemetry.Sent(data.Length);
+        }
+        catch (SocketException)
+        {
+            _telemetry.SendFailed();
         }
     }
 

@@ -24,4 +24,7 @@ internal interface IGuardedMember
 
     /// <summary>R16.8: pings a newcomer over a stream to the address that it advertises. If that address is right, it joins by the Ping.</summary>
     void TryAddress(NodeIdentity newcomer);
+
+    /// <summary>A member has got an encrypted packet of ours, and asks for its proof at the address that it advertises.</summary>
+    void NoteHello(NodeIdentity sender) { }
 }

@@ -111,11 +111,7 @@ internal sealed partial class PacketGuard(
 
         packet = envelope[Envelope.TagSize..];
 
-        if (
-            packet.Length > PacketFrame.Size
-            && packet[PacketFrame.Size] == (byte)MessageKind.Announce
-            && SigningCodec.HeaderOf(packet) is { } header
-        )
+        if (SigningCodec.AnnounceIn(packet) is { } header && header.Source != member.Identity)
         {
             NoteAddress(header.Source, source);
             packet = MayHideWrongAddress(header, connection) ? default : packet;
@@ -166,9 +162,13 @@ internal sealed partial class PacketGuard(
 
         var number = Envelope.Number(envelope);
         var window = _known.Find(number.Session);
+        var own =
+            _datagrams.Is(number) ? _datagrams
+            : _streams.Is(number) ? _streams
+            : null;
 
-        // Before it is decrypted, as a copy costs its sender nothing. What comes back to us is a copy too.
-        if (window?.IsNew(number.Number) == false || _datagrams.Is(number) || _streams.Is(number))
+        // Before it is decrypted, as a copy costs its sender nothing.
+        if (window?.IsNew(number.Number) == false || own?.SentLately(number) == false)
         {
             return SwimError.Replayed;
         }
@@ -186,14 +186,21 @@ internal sealed partial class PacketGuard(
             return SwimError.Forged;
         }
 
+        PacketFrame.Write(opened);
+
         switch (envelope[Envelope.TagSize])
         {
+            // R16.13: a seed can lead back to this member. Any other packet of ours that comes back is a copy.
+            case Envelope.PacketKind when own is not null && Referral.IsRequestOf(member.Identity, opened):
+                packet = opened;
+                return SwimError.None;
+            case var _ when own is not null:
+                return SwimError.Replayed;
             case Envelope.HelloKind:
                 return HandleHello(content, number, window, connection, cipher);
             case Envelope.KeysKind:
                 return TakeKeys(content, number, window);
             default:
-                PacketFrame.Write(opened);
                 var error = Accept(opened, number, window, source, connection, cipher);
                 packet = error == SwimError.None && window is not null ? opened : default;
                 return error;
@@ -307,6 +314,7 @@ internal sealed partial class PacketGuard(
             var oldest = session.FirstWithin(TimeSpan.FromMilliseconds(hello.Value));
             var answer = new Hello(number, false, oldest, member.Identity, ring);
             member.Send(hello.Source, Encrypt(answer, session, cipher), connection);
+            member.NoteHello(hello.Source);
             return SwimError.None;
         }
 

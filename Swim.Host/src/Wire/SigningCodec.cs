@@ -34,6 +34,14 @@ internal sealed class SigningCodec(ISignatures? signatures) : ICodec<NodeIdentit
             ? header
             : null;
 
+    /// <summary>The header of an Announce; null for any other packet, of which it decodes only the signed ones.</summary>
+    public static PacketHeader<NodeIdentity>? AnnounceIn(ReadOnlySpan<byte> packet) =>
+        packet.Length > PacketFrame.Size
+        && packet[PacketFrame.Size] is (byte)MessageKind.Announce or SignedMark
+        && HeaderOf(packet) is { Kind: MessageKind.Announce } header
+            ? header
+            : null;
+
     public int GetHeaderSize(in PacketHeader<NodeIdentity> header) =>
         Codec.GetHeaderSize(header) + (IsSigned(header.SourceIncarnation) ? Overhead : 0);
 

@@ -176,15 +176,23 @@ internal sealed class Fleet(FaultRun run)
     }
 
     /// <summary>Takes these machines out of the answers of the name server, until <see cref="RepairNames"/> is called.</summary>
-    public void HideFromSeeds(IEnumerable<VirtualMachine> machines) =>
-        Cluster.Names[SeedName] = [
-            .. _listed.Except(machines).Select(machine => machine.EndPoint).Distinct(),
-        ];
+    public void HideFromSeeds(IEnumerable<VirtualMachine> machines) => List([.. _listed.Except(machines)]);
 
     public void RepairNames()
     {
         Cluster.LookupSeconds = 0.002;
-        Cluster.Names[SeedName] = [.. _listed.Select(machine => machine.EndPoint).Distinct()];
+        List([.. _listed]);
+    }
+
+    private void List(List<VirtualMachine> machines)
+    {
+        Cluster.Balancer.Machines = machines;
+        Cluster.Names[SeedName] = run.Scenario.SeedKind switch
+        {
+            SeedKind.VirtualAddress => [VirtualBalancer.EndPoint],
+            SeedKind.SecondAddresses => [.. machines.Select(machine => machine.SecondEndPoint).Distinct()],
+            _ => [.. machines.Select(machine => machine.EndPoint).Distinct()],
+        };
     }
 
     private VirtualMachine AddMachine(IPEndPoint? address = null)

@@ -38,6 +38,8 @@ internal sealed record Scenario(
     /// <summary>Whether all instances have <see cref="SwimNodeOptions.FastCrashDetection"/>, as with a third of the seeds of each <see cref="RunKind"/>.</summary>
     public bool DetectsCrashesFast { get; init; }
 
+    public SeedKind SeedKind { get; init; }
+
     /// <summary>Whether an instance is stopped only while another is ready, as by an orchestrator with a readiness probe.</summary>
     public bool AwaitsReadiness { get; init; }
 
@@ -276,7 +278,8 @@ internal sealed record Scenario(
         };
 
     public override string ToString() =>
-        $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasPartialWitness ? "some with" : HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key{(DetectsCrashesFast ? ", with fast crash detection" : "")}";
+        $"{Size} {(IsStrict ? "strict " : "")}instances, {(HasPartialWitness ? "some with" : HasWitness ? "with" : "without")} a witness, {(IsEncrypted ? "with" : "without")} a key{(DetectsCrashesFast ? ", with fast crash detection" : "")}"
+        + (SeedKind == SeedKind.AdvertisedAddresses ? "" : $", with {SeedKind} as seeds");
 
     private static IEnumerable<FaultKind> KindsFor(bool hasWitness) =>
         FaultKind.All.Where(kind => hasWitness || !DatabaseFaults.All.Contains(kind));

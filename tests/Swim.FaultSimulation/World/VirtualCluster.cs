@@ -22,6 +22,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
     public Random Random { get; } = new(randomSeed);
     public Network Network { get; } = Network.Create(QualityModule.perfect, (ulong)randomSeed);
     public List<VirtualMachine> Machines { get; } = [];
+    public VirtualBalancer Balancer => field ??= new(this);
 
     /// <summary>What the name server knows.</summary>
     public Dictionary<string, IPEndPoint[]> Names { get; } = [];

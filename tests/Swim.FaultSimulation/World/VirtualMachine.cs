@@ -33,8 +33,12 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
 
     public IEnumerable<IPEndPoint> EndPoints =>
         OwnsAdvertised && Options.AdvertiseEndPoint is { } advertised && !advertised.Equals(EndPoint)
-            ? [EndPoint, advertised]
-            : [EndPoint];
+            ? [EndPoint, SecondEndPoint, advertised]
+            : [EndPoint, SecondEndPoint];
+
+    /// <summary>The member's port at a second network card.</summary>
+    public IPEndPoint SecondEndPoint =>
+        new(new IPAddress([172, 29, .. EndPoint.Address.GetAddressBytes()[^2..]]), EndPoint.Port);
 
     /// <summary>What its member chooses from; null if that is bound to <see cref="EndPoint"/>.</summary>
     public OwnAddress[]? Addresses { get; set; }
@@ -230,8 +234,10 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         return answers;
     }
 
-    public void Receive(byte[] datagram, VirtualMachine from) =>
-        Process.Call(now => Member.ReceiveDatagram(now, datagram, NodeIdentity.Unknown(from.EndPoint)));
+    public void Receive(byte[] datagram, VirtualMachine from) => Receive(datagram, from.EndPoint);
+
+    public void Receive(byte[] datagram, IPEndPoint source) =>
+        Process.Call(now => Member.ReceiveDatagram(now, datagram, NodeIdentity.Unknown(source)));
 
     public bool Sees(params IEnumerable<VirtualMachine> others) =>
         Member

@@ -241,6 +241,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data) =>
         Transport.SendDatagram(to, data.ToArray());
 
+    public void SendFromNewPort(NodeIdentity to, ReadOnlySpan<byte> data) =>
+        Transport.SendDatagram(to, data.ToArray(), isNewFlow: true);
+
     public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use)
     {
         Keep(Frames, use.Purpose);

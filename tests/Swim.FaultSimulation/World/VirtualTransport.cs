@@ -5,8 +5,11 @@ namespace Swim.FaultSimulation;
 /// <summary>The sockets of membership in one process: its datagrams, its streams, and its checks of other machines' ports.</summary>
 internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess process)
 {
+    private const int NewPort = 49152;
+
     private readonly Dictionary<StreamConnection, VirtualStream> _streams = [];
-    private readonly Dictionary<(VirtualProcess Peer, bool IsNarrow), VirtualStream> _opened = [];
+    private readonly Dictionary<(VirtualProcess Peer, IPEndPoint At, bool IsNarrow), VirtualStream> _opened =
+    [];
     private readonly Dictionary<IPEndPoint, DialFailure> _failing = [];
     private readonly List<PortCheck> _checks = [];
 
@@ -17,7 +20,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     private HostedMember Member => process.Member;
     private Network Network => cluster.Network;
 
-    public bool SendDatagram(NodeIdentity to, byte[] bytes)
+    public bool SendDatagram(NodeIdentity to, byte[] bytes, bool isNewFlow = false)
     {
         Member.Telemetry.Sent(bytes.Length);
         BytesSent += bytes.Length + VirtualLink.DatagramHeaders;
@@ -25,7 +28,10 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         var port = to.EndPoint;
         var checks = _checks.FindAll(check => check.Waiting.Contains(port));
 
-        foreach (var receiver in Machine.MachinesAt(port).Where(other => !RejectsUdp(other)))
+        foreach (
+            var receiver in Route(port, isNewFlow ? PacketChannel.Datagram : null)
+                .Where(other => !RejectsUdp(other))
+        )
         {
             Carry(Machine, receiver, Deliver, bytes.Length);
 
@@ -33,7 +39,11 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             void Deliver()
             {
                 checks.ForEach(check => Answer(check, port, receiver));
-                Arrive(receiver, bytes);
+                Arrive(
+                    receiver,
+                    bytes,
+                    isNewFlow ? new(Machine.EndPoint.Address, NewPort) : Machine.EndPoint
+                );
             }
         }
 
@@ -43,7 +53,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     public void SendFrame(NodeIdentity to, byte[] bytes, StreamConnection? over, StreamUse use)
     {
         var receiver = over is null
-            ? Machine.MachinesAt(to.EndPoint).FirstOrDefault()
+            ? Route(to.EndPoint, PacketChannel.Stream).FirstOrDefault()
             : _streams[over].Receiver.Machine;
         var delay =
             receiver is null || IsSilent(receiver, isOpening: over is null)
@@ -70,7 +80,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         else
         {
             BytesSent += bytes.Length + VirtualLink.SegmentHeaders;
-            var stream = over is null ? StreamTo(receiver.Process, use) : _streams[over];
+            var stream = over is null ? StreamTo(receiver.Process, to.EndPoint, use) : _streams[over];
 
             if (!stream.TrySend(to, bytes, delay.Value))
             {
@@ -112,11 +122,32 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
 
         foreach (var port in check.Waiting)
         {
-            if (Machine.MachinesAt(port).FirstOrDefault() is { } other)
+            if (Route(port, PacketChannel.Datagram).FirstOrDefault() is { } other)
             {
                 Carry(Machine, other, () => Answer(check, port, other));
             }
         }
+    }
+
+    /// <summary>The machines that get a packet. An open connection through the balancer stays at its machine.</summary>
+    /// <param name="flow">The protocol of a packet that does not come from the member's UDP port.</param>
+    private IEnumerable<VirtualMachine> Route(IPEndPoint to, PacketChannel? flow)
+    {
+        if (!to.Equals(VirtualBalancer.EndPoint))
+        {
+            return Machine.MachinesAt(to);
+        }
+
+        var open = _opened.FirstOrDefault(one =>
+            one.Key.At.Equals(to) && one.Key.Peer.IsRunning && !one.Value.Connection.IsClosed
+        );
+        var chosen = flow switch
+        {
+            null => cluster.Balancer.RouteDatagram(Machine),
+            PacketChannel.Stream when open.Value is not null => open.Key.Peer.Machine,
+            _ => cluster.Balancer.RouteNewFlow(flow.Value),
+        };
+        return chosen is null ? [] : Machine.MachinesAt(chosen.EndPoint);
     }
 
     /// <summary>The empty datagram of a check has arrived at a machine.</summary>
@@ -144,13 +175,13 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    private void Arrive(VirtualMachine receiver, byte[] bytes)
+    private void Arrive(VirtualMachine receiver, byte[] bytes, IPEndPoint source)
     {
         cluster.Tap?.Invoke(Machine, receiver, bytes);
 
         if (receiver.IsRunning)
         {
-            receiver.Receive(bytes, Machine);
+            receiver.Receive(bytes, source);
         }
         else
         {
@@ -218,11 +249,11 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             && (process.LacksDescriptors || other is { IsRunning: true, Process.LacksDescriptors: true })
         );
 
-    private VirtualStream StreamTo(VirtualProcess peer, StreamUse use)
+    private VirtualStream StreamTo(VirtualProcess peer, IPEndPoint at, StreamUse use)
     {
         if (
             !use.IsForTrial
-            && _opened.GetValueOrDefault((peer, use.IsNarrow)) is { Connection.IsClosed: false } open
+            && _opened.GetValueOrDefault((peer, at, use.IsNarrow)) is { Connection.IsClosed: false } open
         )
         {
             return open;
@@ -231,7 +262,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         var stream = new VirtualStream(process, peer, use);
         _streams[stream.Connection] = stream;
         peer.Transport._streams[stream.Back.Connection] = stream.Back;
-        return use.IsForTrial ? stream : _opened[(peer, use.IsNarrow)] = stream;
+        return use.IsForTrial ? stream : _opened[(peer, at, use.IsNarrow)] = stream;
     }
 
     private sealed record PortCheck(HashSet<IPEndPoint> Waiting, Action<object> Ended);

@@ -49,6 +49,7 @@ public sealed class RelapseTests
         Ask(4);
         Assert.Equal(SwimHintKind.Refused, Assert.Single(one.Hints).Kind);
 
+        one.Do(() => one.Member.Life.Become(LifeStage.Ready));
         hints.End();
         Assert.False(hints.IsSeed(seed));
         hints.HandleNotice(default, seed);

@@ -31,6 +31,7 @@ internal sealed class Diagnosis : Feature
         Evidence = new EvidenceLog(member.Clock, Judge);
         Joining = new JoinHints(
             Hints,
+            member.Life,
             () => Self,
             local,
             member.Networks,
@@ -84,8 +85,16 @@ internal sealed class Diagnosis : Feature
         {
             case Finding.SeedsAsked asked:
                 LookAtClock();
-                Joining.ExpectsOthers = _arrivedAt is null && _member.Clock.Now < _expectsOthersUntil;
+                Joining.ExpectsOthers =
+                    _arrivedAt is null
+                    && (
+                        _member.Clock.Now < _expectsOthersUntil
+                        || (asked.Seeds.Count > 0 && asked.Seeds.All(_member.Aliases.ReachesOnlySelf))
+                    );
                 Joining.Asked(asked.Seeds, asked.Unresolved, asked.FailedProviders);
+                break;
+            case Finding.SeedAnswered answer when _member.Snapshot.Members.Count == 0:
+                Joining.Answered(answer);
                 break;
             case Finding.NoSeedRuns:
                 Joining.AreSeedsVacant = true;

@@ -5,12 +5,14 @@ namespace Swim.Host;
 
 /// <summary>Finds out why no seed lets this member in, as far as it can tell.</summary>
 /// <param name="board">Gets the hints.</param>
+/// <param name="life">The life of the member.</param>
 /// <param name="self">The identity of the member.</param>
 /// <param name="local">The endpoint at which it listens.</param>
 /// <param name="networks">The addresses to which it may send.</param>
 /// <param name="knowsOthers">Whether it knows an active member.</param>
 internal sealed class JoinHints(
     HintBoard board,
+    MemberLife life,
     Func<NodeIdentity> self,
     IPEndPoint local,
     NetworkSet networks,
@@ -36,7 +38,9 @@ internal sealed class JoinHints(
     private int _rounds;
     private int _refusedAt = -PatientRounds;
 
-    private bool _hasJoined;
+    // The last answer of a seed that advertises another address, and how often the seeds had been asked by then.
+    private (Finding.SeedAnswered Content, int Round)? _answer;
+
     private NodeIdentity? _firstRefuser;
     private bool _hasSeveralRefusers;
 
@@ -90,12 +94,12 @@ internal sealed class JoinHints(
         _rounds++;
         var hasSeeds = seeds.Count + unresolved.Count + failedProviders.Count > 0;
 
-        if (!_hasJoined && (hasSeeds || _rounds >= PatientRounds))
+        if (!life.Now.HasEndedSearch && (hasSeeds || _rounds >= PatientRounds))
         {
             Begin(hasSeeds);
         }
 
-        Misconfiguration = _hasJoined ? null : WhyOutOfReach();
+        Misconfiguration = life.Now.HasEndedSearch ? null : WhyOutOfReach();
 
         if (
             _rounds - _refusedAt >= PatientRounds
@@ -108,6 +112,20 @@ internal sealed class JoinHints(
         else if (!hasSeeds)
         {
             board.End(SwimHintKind.NoAnswer);
+        }
+    }
+
+    /// <summary>R16.13: a request has reached a member, whose own address may be out of reach. That says more than a request that has come back.</summary>
+    public void Answered(Finding.SeedAnswered answer)
+    {
+        var isNews =
+            answer.Member == self()
+                ? (RecentAnswer ?? answer).Member == self()
+                : answer.Seed is not null || !IsSeed(answer.Member);
+
+        if (isNews)
+        {
+            _answer = (answer, _rounds);
         }
     }
 
@@ -125,7 +143,7 @@ internal sealed class JoinHints(
         if (refusal != SwimError.ForeignCluster)
         {
             // The seed refuses this member in turn, and its notice names both keys.
-            return !_hasJoined && (refusal is SwimError.NotEncrypted or SwimError.UnknownKey);
+            return !life.Now.HasEndedSearch && (refusal is SwimError.NotEncrypted or SwimError.UnknownKey);
         }
 
         if (IsFaultOf(source))
@@ -181,7 +199,7 @@ internal sealed class JoinHints(
     /// <summary>This member knows another one, or takes no part any more.</summary>
     public void End()
     {
-        _hasJoined = true;
+        _answer = null;
         Misconfiguration = null;
         Begin(hasSeeds: null);
         _seeds = [];
@@ -201,7 +219,7 @@ internal sealed class JoinHints(
     {
         _firstRefuser ??= refuser;
         _hasSeveralRefusers |= !refuser.HasSameAddress(_firstRefuser.Value);
-        return _hasJoined && (knowsOthers() || !_hasSeveralRefusers);
+        return life.Now.HasEndedSearch && (knowsOthers() || !_hasSeveralRefusers);
     }
 
     /// <summary>A refusal is an answer, so no firewall is to blame.</summary>
@@ -250,6 +268,12 @@ internal sealed class JoinHints(
             [] => null,
             _ when WhyOutOfReach() is { } text => NoAnswer(text),
             _ when !hasWaited => null,
+            _ when RecentAnswer is { } own && own.Member == self() => NoAnswer(
+                $"The seed {own.Seed?.EndPoint} leads back to this member, and no other member has answered ({SeedNames}). The first instance of a service waits for AloneAfter. If others run, check that they reach this member at {self().EndPoint}."
+            ),
+            _ when RecentAnswer is { } answer => NoAnswer(
+                $"A seed ({answer.Seed?.EndPoint.ToString() ?? SeedNames}) answers, but this member cannot reach it at {answer.Member.EndPoint}, which it advertises. Set Advertise at that seed to an address that all members reach, or open the way to that address."
+            ),
             _ when _seenFrom.Port != 0 => (SwimHintKind.WrongAddress, Trouble.WrongAddress(Unheard).Text),
             _ => NoAnswer(
                 $"No seed answers ({SeedNames}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {self().EndPoint}? If it does not, set Advertise."
@@ -276,6 +300,9 @@ internal sealed class JoinHints(
             _ => null,
         };
     }
+
+    private Finding.SeedAnswered? RecentAnswer =>
+        _rounds - _answer?.Round < PatientRounds ? _answer?.Content : null;
 
     private string SeedNames => string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
 

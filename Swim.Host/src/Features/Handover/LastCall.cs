@@ -35,7 +35,9 @@ internal sealed class LastCall(
     /// <summary>Whether an address has stayed silent, and nothing shows that its process has left or ended.</summary>
     public bool HasUnexplainedSilence =>
         _silent?.Any(address =>
-            !member.Snapshot.TryGetMember(address, out var known) || SilentCalls.IsSilent(member, known)
+            member.Snapshot.TryGetMember(address, out var known)
+                ? SilentCalls.IsSilent(member, known)
+                : !member.Aliases.IsAlias(address)
         ) == true;
 
     public void Take(HandoverReply reply)

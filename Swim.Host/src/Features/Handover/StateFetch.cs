@@ -244,7 +244,9 @@ internal sealed class StateFetch(
     {
         var silent = seeds()
             .Addresses.Where(seed =>
-                member.Networks.Allows(seed) && !member.Snapshot.TryGetMember(seed, out _)
+                member.Networks.Allows(seed)
+                && !member.Snapshot.TryGetMember(seed, out _)
+                && !(member.Aliases.IsAlias(seed) && member.Aliases.AreExplored)
             )
             .ToList();
 

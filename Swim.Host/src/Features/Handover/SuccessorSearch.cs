@@ -115,7 +115,7 @@ internal sealed class SuccessorSearch(
         && (
             member.Snapshot.TryGetMember(other, out var known)
                 ? known.Identity == other && known.IsActive
-                : member.Networks.Allows(other)
+                : member.Networks.Allows(other) && !member.Aliases.HasLedToKnownMember(other)
         );
 
     /// <summary>Where datagrams do not pass, a proxy that restarts looks like the end of its member, and that mistake would lose data.</summary>

@@ -12,14 +12,17 @@ internal sealed class Arrival : Feature
     private const int MeetingPeriods = 3;
 
     private readonly HostedMember _member;
+    private readonly Joiner? _joiner;
+    private bool _awaitsSeed = true;
     private long _meetsUntil;
     private bool _hasTraitsToSay;
 
-    public Arrival(HostedMember member, bool hasSeeds)
+    public Arrival(HostedMember member, Joiner? joiner)
     {
         _member = member;
+        _joiner = joiner;
         var aloneAt = member.Clock.After(member.Options.AloneAfter);
-        _meetsUntil = hasSeeds ? Math.Max(aloneAt, AfterMeeting) : 0;
+        _meetsUntil = joiner is not null ? Math.Max(aloneAt, AfterMeeting) : 0;
         DueAt = member.Life.Now.Stage == LifeStage.Seeking ? aloneAt : MemberClock.Never;
     }
 
@@ -35,6 +38,13 @@ internal sealed class Arrival : Feature
         else if (finding is Finding.NoSeedRuns)
         {
             End();
+        }
+        else if (finding is Finding.SeedsAsked asked)
+        {
+            // Without AloneAfter, the member acts alone before its first lookup has ended.
+            var isTooEarly = _member.Options.AloneAfter == TimeSpan.Zero && !_joiner!.HasLookedUp;
+            _awaitsSeed = isTooEarly || asked is not { Seeds: [], Unresolved: [], FailedProviders: [] };
+            ServeUnlessSeedIsAwaited();
         }
     }
 
@@ -94,6 +104,16 @@ internal sealed class Arrival : Feature
         if (_member.Life.Now.Stage == LifeStage.Seeking)
         {
             _member.Life.Become(LifeStage.Alone);
+            ServeUnlessSeedIsAwaited();
+        }
+    }
+
+    /// <summary>R17.12: a new instance whose seeds do not let it in must not look ready, because a deployment would then stop the old ones.</summary>
+    private void ServeUnlessSeedIsAwaited()
+    {
+        if (!_awaitsSeed && _member.Life.Now.Stage == LifeStage.Alone)
+        {
+            _member.Life.ServeAlone();
         }
     }
 }

@@ -74,6 +74,17 @@ internal sealed class JoinRequests(HostedMember member) : Feature
         {
             NoteRefusal(notice.Source, "refuses this member, because the two do not have the same keys");
         }
+        else if (finding is Finding.SeedAnswered { Seed: { } alias } answer)
+        {
+            foreach (var attempt in Attempts.Where(one => one.Addresses?.Contains(alias) == true))
+            {
+                attempt.Refusal =
+                    answer.Member == member.Identity
+                        ? $"{attempt.Seed} leads to this member itself."
+                        : $"{attempt.Seed} answers, but cannot be reached at {answer.Member.EndPoint}, which it advertises.";
+                DueAt = 0;
+            }
+        }
     }
 
     public override void Tick()
@@ -169,7 +180,11 @@ internal sealed class JoinRequests(HostedMember member) : Feature
 
         foreach (var address in attempt.Addresses ?? [])
         {
-            if (member.Snapshot.TryGetMember(address, out var record) && record.IsActive)
+            if (
+                member.Snapshot.TryGetMember(member.Aliases.Resolve(address), out var record)
+                && record.IsActive
+                && !members.Contains(record.Identity)
+            )
             {
                 members.Add(record.Identity);
             }
@@ -189,7 +204,7 @@ internal sealed class JoinRequests(HostedMember member) : Feature
         var members = MembersAt(attempt);
         var silence = attempt.Addresses is null
             ? $"{attempt.Seed} was not resolved in time."
-            : $"{attempt.Seed} does not answer. Check that a member advertises that address, and that it can reach this one at {member.Identity.EndPoint}.";
+            : $"{attempt.Seed} does not answer. Check that a member listens at that address, and that it can reach this one at {member.Identity.EndPoint}.";
         return new JoinResult(
             attempt.Seed,
             members,
@@ -212,7 +227,7 @@ internal sealed class JoinRequests(HostedMember member) : Feature
 
         public long AskAt { get; set; }
 
-        /// <summary>Why one of its addresses has refused this member.</summary>
+        /// <summary>Why one of its addresses has not let this member in.</summary>
         public string? Refusal { get; set; }
 
         /// <summary>Why it is not asked any more.</summary>

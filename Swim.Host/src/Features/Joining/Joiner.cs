@@ -35,6 +35,13 @@ internal sealed class Joiner : Feature
     /// <summary>How many other instances the seeds stand for; null until the first decision, and while an answer is missing.</summary>
     public int? OtherInstances => _hasDecided ? _resolver.OtherInstances : null;
 
+    /// <summary>Whether all names and providers have answered once.</summary>
+    public bool HasLookedUp
+    {
+        get => field || !_resolver.IsWaiting;
+        private set;
+    }
+
     /// <summary>The seeds at the last decision. Any thread may read them.</summary>
     public KnownSeeds Known => _known;
 
@@ -42,13 +49,14 @@ internal sealed class Joiner : Feature
     public bool NamesSelf => _resolver.NamesSelf;
 
     public AskedSeeds Seeds =>
-        new(_hasDecided ? _resolver.Seeds : [], AreComplete: _hasDecided && !_resolver.IsWaiting)
+        new(_hasDecided ? _resolver.Others : [], AreComplete: _hasDecided && !_resolver.IsWaiting)
         {
             HaveFailed = _resolver.HasFailed,
         };
 
-    /// <summary>Whether the latest lookup of the seeds has given this address.</summary>
-    public bool IsSeed(NodeIdentity address) => _resolver.Seeds.Any(address.HasSameAddress);
+    /// <summary>Whether the latest lookup of the seeds has given this address, or an alias of it.</summary>
+    public bool IsSeed(NodeIdentity address) =>
+        _resolver.Seeds.Select(_member.Aliases.Resolve).Any(address.HasSameAddress);
 
     /// <summary>A provider may have other seeds.</summary>
     public void ProviderChanged()
@@ -74,6 +82,22 @@ internal sealed class Joiner : Feature
         else if (finding is Finding.SeedsWanted)
         {
             _resolver.Refresh();
+        }
+        else if (finding is Finding.SeedAnswered { Seed: { } alias } && _known.Present.Contains(alias))
+        {
+            NoteSeeds();
+        }
+    }
+
+    public override void LifeChanged(Life before, Life after)
+    {
+        if (
+            before.Stage == LifeStage.Seeking
+            && after.Stage == LifeStage.Alone
+            && _resolver.Seeds.Any(_member.Aliases.ReachesOnlySelf)
+        )
+        {
+            Reconsider();
         }
     }
 
@@ -107,14 +131,18 @@ internal sealed class Joiner : Feature
         || (
             occurred.Kind == SwimEventKind.MemberDown
             && _progress.Phase == JoinPhase.Resting
-            && !_resolver.Seeds.Any(_member.IsActive)
-            && _resolver.Seeds.Any(occurred.Identity.HasSameAddress)
+            && !_resolver.Seeds.Any(ReachesActive)
+            && IsSeed(occurred.Identity)
         );
+
+    private bool ReachesActive(NodeIdentity seed) => _member.IsActive(_member.Aliases.Resolve(seed));
 
     private void NoteSeeds()
     {
-        var present = _resolver.Instances;
-        var first = _known.First ?? (_resolver.IsWaiting ? null : [.. present]);
+        // R16.13: no member will ever have the address of an alias, so it would count as an unmet instance for good.
+        var instances = _resolver.Instances;
+        var present = Array.FindAll(instances, seed => !_member.Aliases.IsAlias(seed));
+        var first = _known.First ?? (_resolver.IsWaiting ? null : [.. instances]);
 
         if (first != _known.First || !present.ToHashSet().SetEquals(_known.Present))
         {
@@ -140,6 +168,8 @@ internal sealed class Joiner : Feature
 
     private void Answered(bool isNew)
     {
+        HasLookedUp |= !_resolver.IsWaiting;
+
         // A refresh that is due stays due: the answer may be older than its reason.
         if (_hasRefreshed ? !_resolver.IsWaiting : isNew && DueAt > 0)
         {
@@ -149,11 +179,7 @@ internal sealed class Joiner : Feature
 
     private void Decide(NodeIdentity[] seeds, SwimSnapshot<NodeIdentity> snapshot)
     {
-        var view = new JoinView(
-            snapshot.ConnectionState,
-            snapshot.Members.Count,
-            seeds.Any(_member.IsActive)
-        );
+        var view = new JoinView(snapshot.ConnectionState, snapshot.Members.Count, seeds.Any(ReachesActive));
         (var decision, _progress) = JoinPolicy.decide(_settings, view, _progress);
         DueAt = _member.Clock.After(decision.Wait);
 
@@ -194,7 +220,7 @@ internal sealed class Joiner : Feature
         {
             _member.Notice(
                 new Finding.SeedsAsked(
-                    seeds,
+                    _resolver.Others,
                     _resolver.Unresolved,
                     _resolver.AreAllKnown,
                     _resolver.FailedProviders
@@ -203,7 +229,7 @@ internal sealed class Joiner : Feature
         }
 
         bool IsGone(NodeIdentity seed) =>
-            snapshot.TryGetMember(seed, out var known)
+            snapshot.TryGetMember(_member.Aliases.Resolve(seed), out var known)
             && (known.HasLeft || snapshot.IsRemoved(known.Identity));
     }
 }

@@ -37,6 +37,18 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
                 .Where(seed => !seed.HasSameAddress(member.Instance.Identity)),
         ];
 
+    /// <summary>
+    /// The seeds without this member under another name. R16.13: requests that all come back do not prove that no other instance runs, so such
+    /// a seed counts for as long as the member seeks a cluster.
+    /// </summary>
+    public NodeIdentity[] Others =>
+        Array.FindAll(
+            Seeds,
+            seed =>
+                !IsOwnByLoopback(seed)
+                && (member.Life.Now.Stage == LifeStage.Seeking || !member.Aliases.ReachesOnlySelf(seed))
+        );
+
     public string[] Unresolved => [.. All.Where(IsUnresolved).Select(seed => $"{seed}")];
 
     /// <summary>The providers that have failed before they gave any seeds. A cluster may run at the seeds that they would give.</summary>
@@ -49,7 +61,7 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
     public bool NamesSelf =>
         All.Union(member.Options.Seeds).SelectMany(EndPointsOf).Contains(member.Instance.Identity.EndPoint);
 
-    public bool NamesSelfOnly => !IsWaiting && !HasFailed && All.Any() && Seeds.All(IsOwnByLoopback);
+    public bool NamesSelfOnly => !IsWaiting && !HasFailed && All.Any() && Others.Length == 0;
 
     /// <summary>
     /// Whether every provider and every name has given endpoints. A name without records does not show that no instance runs, because

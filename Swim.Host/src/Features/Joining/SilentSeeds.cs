@@ -9,9 +9,14 @@ internal sealed class SilentSeeds(HostedMember member) : Feature
     // Where datagrams get through a local network, the answer comes sooner, and no connection is opened in vain.
     private static readonly TimeSpan DatagramHeadStart = TimeSpan.FromMilliseconds(5);
 
+    // Together these last until VacantSeeds first checks the port.
+    private const int MaxRedials = 28;
+    private static readonly TimeSpan RedialPause = TimeSpan.FromMilliseconds(50);
+
     private readonly List<NodeIdentity> _silent = [];
     private NodeIdentity[] _seeds = [];
     private int _turn;
+    private int _redials;
 
     /// <summary>These seeds were asked by datagram, but for the active members.</summary>
     public void ExpectAnswers(NodeIdentity[] seeds)
@@ -27,6 +32,24 @@ internal sealed class SilentSeeds(HostedMember member) : Feature
     /// <summary>A refusal is an answer too: a stream would get the same one.</summary>
     public override void Arrived(NodeIdentity source, SwimError refusal) => _silent.Remove(source);
 
+    public override void Noticed(Finding finding)
+    {
+        if (finding is Finding.SeedAnswered { Seed: { } alias })
+        {
+            _silent.Remove(alias);
+        }
+        else if (
+            finding is Finding.StreamFailed failed
+            && MayBeBalancer(failed.Member)
+            && _silent.Count == 0
+            && _redials++ < MaxRedials
+        )
+        {
+            _silent.Add(failed.Member);
+            DueAt = member.Clock.After(RedialPause);
+        }
+    }
+
     public override void Tick()
     {
         if (!member.IsDefunct && (member.Paths.HearsNoDatagrams || !_seeds.Any(member.IsActive)))
@@ -36,4 +59,13 @@ internal sealed class SilentSeeds(HostedMember member) : Feature
 
         _silent.Clear();
     }
+
+    /// <summary>
+    /// R16.13: a single seed may be a virtual address. In a scale-out, most of its instances do not listen yet, so a few refusals would make
+    /// this member take itself for the first instance.
+    /// </summary>
+    private bool MayBeBalancer(NodeIdentity seed) =>
+        member.Life.Now.Stage == LifeStage.Seeking
+        && _seeds.Contains(seed)
+        && _seeds.Count(other => other.IsIPv4 == seed.IsIPv4) == 1;
 }

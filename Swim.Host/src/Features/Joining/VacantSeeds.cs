@@ -30,7 +30,14 @@ internal sealed class VacantSeeds : Feature
 
     /// <summary>A seed that has sent anything runs, even if it refuses this member. But one that has left only finishes its requests.</summary>
     private bool IsAnySeedRunning =>
-        _heard.Any(seed => !(_member.Snapshot.TryGetMember(seed, out var known) && known.HasLeft));
+        _heard
+            .Where(seed => _seeds?.Contains(seed) != false || !_member.Aliases.ReachesOnlySelf(seed))
+            .Any(seed =>
+                !(
+                    _member.Snapshot.TryGetMember(_member.Aliases.Resolve(seed), out var known)
+                    && known.HasLeft
+                )
+            );
 
     public override void Noticed(Finding finding)
     {
@@ -38,9 +45,27 @@ internal sealed class VacantSeeds : Feature
         {
             _seeds = asked.AreAllKnown ? asked.Seeds : null;
         }
+        else if (finding is Finding.SeedAnswered { Seed: { } alias })
+        {
+            Arrived(alias, SwimError.None);
+        }
         else if (finding is Finding.OnlySeed or Finding.NoSeedRuns)
         {
             _checksUntil = 0;
+        }
+    }
+
+    /// <summary>R16.13: a seed that is this member itself has counted as running until now, so the other seeds have not been checked yet.</summary>
+    public override void LifeChanged(Life before, Life after)
+    {
+        if (
+            before.Stage == LifeStage.Seeking
+            && after.Stage == LifeStage.Alone
+            && _heard.Any(_member.Aliases.ReachesOnlySelf)
+        )
+        {
+            _checksUntil = _member.Clock.After(_member.Options.AloneAfter + (2 * CheckPeriod));
+            DueAt = _member.Clock.After(CheckPeriod);
         }
     }
 

@@ -10,12 +10,15 @@ internal sealed record FixedSeeds(int Count, FaultKind FirstKind)
 {
     public static readonly FixedSeeds State = new(35, Disturbances.SlowLink);
     public static readonly FixedSeeds Messages = new(30, ProcessFaults.Stop);
-    public static readonly FixedSeeds Membership = new(10, TransportFaults.ReusedAddress);
-    public static readonly FixedSeeds Jobs = new(40, DatabaseFaults.Down);
+    public static readonly FixedSeeds Membership = new(10, TransportFaults.ReusedAddress)
+    {
+        HasAliases = true,
+    };
+    public static readonly FixedSeeds Jobs = new(40, DatabaseFaults.Down) { HasAliases = true };
     public static readonly FixedSeeds StrictJobs = new(12, ProcessFaults.LostMachine);
     public static readonly FixedSeeds Workers = new(4, ProcessFaults.Crash);
     public static readonly FixedSeeds StrictWorkers = new(2, TransportFaults.RejectingFirewall);
-    public static readonly FixedSeeds Caches = new(25, ProcessFaults.Tool);
+    public static readonly FixedSeeds Caches = new(25, ProcessFaults.Tool) { HasAliases = true };
     public static readonly FixedSeeds OwnCaches = new(5, LinkFaults.Partition);
     public static readonly FixedSeeds StrictCaches = new(8, TransportFaults.NoChannels);
     public static readonly FixedSeeds Hubs = new(25, ProcessFaults.ScaleIn);
@@ -33,6 +36,9 @@ internal sealed record FixedSeeds(int Count, FaultKind FirstKind)
             .Take(Kinds.Count),
     ];
 
+    /// <summary>Whether a fifth of the runs name second addresses as seeds, and another fifth a virtual address.</summary>
+    public bool HasAliases { get; init; }
+
     /// <summary>The kinds of fault that a run can have alone.</summary>
     public static List<FaultKind> Kinds => [.. FaultKind.All, .. Disturbances.All];
 
@@ -42,7 +48,15 @@ internal sealed record FixedSeeds(int Count, FaultKind FirstKind)
     /// <summary>Once each kind has had its turn, a seed has the same scenario for every feature.</summary>
     public Scenario ScenarioOf(RunKind kind, int randomSeed)
     {
-        var scenario = Scenario.Of(kind, randomSeed);
+        var scenario = Scenario.Of(kind, randomSeed) with
+        {
+            SeedKind = (HasAliases ? randomSeed % 5 : 0) switch
+            {
+                3 => SeedKind.SecondAddresses,
+                4 => SeedKind.VirtualAddress,
+                _ => SeedKind.AdvertisedAddresses,
+            },
+        };
         var turn = kind == RunKind.SingleFault ? SeedsInTurn.IndexOf(randomSeed) : -1;
         return turn < 0
             ? scenario

@@ -1,0 +1,48 @@
+namespace Swim.Host;
+
+/// <summary>R16.13: an address at which this member has asked to join, and which member those requests have reached.</summary>
+internal sealed class AskedAddress(NodeIdentity address)
+{
+    // A balancer with one further instance returns so many requests in a row once in a million times.
+    private const int ReturnsOfOwnAddress = 20;
+
+    private readonly HashSet<PacketChannel> _unanswered = [];
+    private int _returnsInRow;
+
+    public NodeIdentity Address => address;
+
+    /// <summary>The address of the member that the last answered request has reached; null unless this address is an alias.</summary>
+    public NodeIdentity? Reached { get; private set; }
+
+    /// <summary>The way that is known to lead there, because a balancer may forward only UDP or only TCP.</summary>
+    public PacketChannel Channel { get; private set; } = PacketChannel.Stream;
+
+    /// <summary>Whether all recent requests have come back to this member.</summary>
+    public bool ReachesOnlySelf => _returnsInRow >= ReturnsOfOwnAddress;
+
+    /// <summary>Whether further requests may show that.</summary>
+    public bool MayReachOnlySelf => _returnsInRow is > 0 and < ReturnsOfOwnAddress;
+
+    /// <summary>A request that is still unanswered may have gone to an instance behind a partition.</summary>
+    public void NoteRequest(PacketChannel channel)
+    {
+        if (!_unanswered.Add(channel) && channel == Channel)
+        {
+            _returnsInRow = 0;
+        }
+    }
+
+    /// <summary>Returns false if no request awaits the answer, so that forged answers cause no more packets than this member sends anyway.</summary>
+    public bool TryTakeAnswer(NodeIdentity member, bool isSelf, PacketChannel channel)
+    {
+        if (!_unanswered.Remove(channel))
+        {
+            return false;
+        }
+
+        Reached = NodeIdentity.Unknown(member.EndPoint);
+        Channel = channel == PacketChannel.Datagram ? channel : Channel;
+        _returnsInRow = isSelf ? _returnsInRow + (channel == Channel ? 1 : 0) : 0;
+        return true;
+    }
+}

@@ -1,0 +1,186 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R16.13: lets a member join through an <i>alias</i>, which is an address that reaches a member without being the one that it advertises.
+/// Loopback, a second network card and a service's virtual address are aliases.
+/// <para>
+/// The core drops a request that names an alias (R9.3). So its receiver answers with a <see cref="Referral"/> and changes no state, and the
+/// asker repeats the request at the advertised address. A virtual address reaches any instance, including the asker and other newcomers. So
+/// a new member asks its aliases many times in its first seconds. Each request takes a new port or connection, because a balancer keeps a flow
+/// at one instance.
+/// </para>
+/// </summary>
+internal sealed class SeedAliases(HostedMember member) : Feature
+{
+    // An address that is forgotten is learned again with its next request.
+    private const int MaxAddresses = 4096;
+
+    private const int FirstRequests = 30;
+    private static readonly TimeSpan RequestPause = TimeSpan.FromMilliseconds(50);
+
+    // The keys are the numbers of the addresses in referrals.
+    private readonly Dictionary<ulong, AskedAddress> _asked = [];
+
+    // The aliases that get further requests, in turns.
+    private readonly Queue<AskedAddress> _toAsk = [];
+    private int _requests;
+
+    /// <summary>Whether the aliases have had their first requests, so that they have probably led to every instance of a small service.</summary>
+    public bool AreExplored => _requests >= FirstRequests;
+
+    public bool IsAlias(NodeIdentity seed) => Find(seed)?.Reached is not null;
+
+    /// <summary>The address of the member that a seed has last reached, which is the seed itself unless that is an alias.</summary>
+    public NodeIdentity Resolve(NodeIdentity seed) => Find(seed)?.Reached ?? seed;
+
+    /// <inheritdoc cref="AskedAddress.ReachesOnlySelf"/>
+    public bool ReachesOnlySelf(NodeIdentity seed) => Find(seed) is { ReachesOnlySelf: true };
+
+    /// <summary>Whether a seed is an alias of a member in the table, or of this member alone.</summary>
+    public bool HasLedToKnownMember(NodeIdentity seed) =>
+        Find(seed) is { Reached: { } reached } alias
+        && (alias.ReachesOnlySelf || member.Snapshot.TryGetMember(reached, out _));
+
+    /// <summary>Must be called for each packet that is sent, of which only a request to join names no generation.</summary>
+    public void NoteSent(NodeIdentity to, PacketChannel channel)
+    {
+        if (to.Generation != 0)
+        {
+            return;
+        }
+
+        if (Find(to) is not { } asked)
+        {
+            if (_asked.Count == MaxAddresses)
+            {
+                _asked.Clear();
+            }
+
+            _asked[Referral.NumberOf(to)] = asked = new AskedAddress(to);
+        }
+
+        asked.NoteRequest(channel);
+    }
+
+    /// <summary>Returns true if an Announce was a request for an alias or its answer, which the core must not get.</summary>
+    public bool TryHandle(in PacketHeader<NodeIdentity> announce, StreamConnection? connection)
+    {
+        var (sender, named) = (announce.Source, announce.Destination);
+
+        if (named.HasSameAddress(member.Identity))
+        {
+            return TryTakeAnswer(_asked.GetValueOrDefault(named.Generation), sender, connection);
+        }
+
+        if (sender == member.Identity)
+        {
+            return TryTakeAnswer(Find(named), sender, connection);
+        }
+
+        if (!Referral.IsRequest(announce) || sender.HasSameAddress(member.Identity))
+        {
+            return false;
+        }
+
+        new PathPacket(member, Referral.DestinationFor(announce))
+        {
+            Kind = MessageKind.Announce,
+            HasRecord = false,
+            Purpose = connection is null ? null : StreamPurpose.Exchange,
+            Connection = connection,
+        }.Send();
+        return true;
+    }
+
+    /// <summary>An address at which a member is up is that member's own, even if it has been an alias.</summary>
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (occurred.Kind == SwimEventKind.MemberUp)
+        {
+            _asked.Remove(Referral.NumberOf(occurred.Identity));
+        }
+    }
+
+    public override void Tick()
+    {
+        while (_toAsk.TryDequeue(out var alias))
+        {
+            if (NeedsRequest(alias))
+            {
+                _requests++;
+                DueAt = member.Clock.After(RequestPause);
+                Ask(alias.Address, alias.Channel);
+                AskAgainSoon(alias);
+                return;
+            }
+        }
+    }
+
+    private AskedAddress? Find(NodeIdentity seed) =>
+        seed.Generation == 0 ? _asked.GetValueOrDefault(Referral.NumberOf(seed)) : null;
+
+    private bool NeedsRequest(AskedAddress alias) =>
+        member.Life.Now switch
+        {
+            { IsDefunct: true } or { HasMetNobody: true, CanServe: true } => false,
+            { HasMetNobody: true } when alias.MayReachOnlySelf => true,
+            _ => !AreExplored,
+        };
+
+    private bool TryTakeAnswer(AskedAddress? asked, NodeIdentity reached, StreamConnection? connection)
+    {
+        if (asked is null)
+        {
+            return false;
+        }
+
+        var channel = connection is null ? PacketChannel.Datagram : PacketChannel.Stream;
+        var isSelf = reached.HasSameAddress(member.Identity);
+
+        if (connection is not null)
+        {
+            member.Close(connection);
+        }
+
+        if (asked.TryTakeAnswer(reached, isSelf, channel))
+        {
+            if (!isSelf && member.Snapshot.StandingOf(reached) != Standing.Active)
+            {
+                AskReached(NodeIdentity.Unknown(reached.EndPoint), channel);
+            }
+
+            AskAgainSoon(asked);
+            member.Notice(new Finding.SeedAnswered(asked.Address, reached));
+        }
+
+        return true;
+    }
+
+    private void AskReached(NodeIdentity address, PacketChannel channel)
+    {
+        Ask(address, PacketChannel.Datagram);
+
+        // R16.8: datagrams may not get through.
+        if (channel == PacketChannel.Stream)
+        {
+            Ask(address, channel);
+        }
+    }
+
+    private void AskAgainSoon(AskedAddress alias)
+    {
+        if (NeedsRequest(alias) && !_toAsk.Contains(alias))
+        {
+            _toAsk.Enqueue(alias);
+            DueAt = Math.Min(DueAt, member.Clock.After(RequestPause));
+        }
+    }
+
+    /// <summary>It takes no step, because a member that has left also asks its seeds, for a successor (R17.8).</summary>
+    private void Ask(NodeIdentity address, PacketChannel channel) =>
+        new PathPacket(member, address)
+        {
+            Kind = MessageKind.Announce,
+            Purpose = channel == PacketChannel.Stream ? StreamPurpose.Announce : null,
+        }.Send();
+}
