@@ -44,13 +44,13 @@ internal sealed class Deployment(string logs) : IDisposable
     }
 
     /// <summary>Deploys the manifest into a namespace that enforces the level <c>restricted</c>, and returns the address of its Service.</summary>
-    public async Task<Uri> CreateAsync()
+    public async Task<Uri> CreateAsync(string overlay)
     {
         await KubectlAsync("create", "namespace", Namespace);
         await KubectlAsync("label", "namespace", Namespace, "pod-security.kubernetes.io/enforce=restricted");
         await ReplaceKeyAsync();
         var manifest = Path.Combine(logs, "shop.yaml");
-        var shop = RepositoryFiles.PathOf("tests", "Swim.Scenarios", "Kubernetes", "shop");
+        var shop = RepositoryFiles.PathOf("tests", "Swim.Scenarios", "Kubernetes", overlay);
         await KubectlAsync("kustomize", shop, "--load-restrictor=LoadRestrictionsNone", "--output", manifest);
         await KubectlAsync("apply", "-f", manifest);
         var service = await _api.CoreV1.ReadNamespacedServiceAsync(Name, Namespace);

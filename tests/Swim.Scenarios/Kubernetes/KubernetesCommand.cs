@@ -7,12 +7,14 @@ internal static class KubernetesCommand
 {
     public static async Task<int> RunAsync(string[] arguments)
     {
-        var known = Step.All.Select(step => step.Name).ToList();
+        var isSingle = Step.OfSingleReplica.Any(step => arguments.Contains(step.Name));
+        var steps = isSingle ? Step.OfSingleReplica : Step.All;
+        var known = steps.Select(step => step.Name).ToList();
 
         if (arguments is not [not ("--help" or "-h") and var logs, .. var names] || names.Except(known).Any())
         {
             throw new CannotRunException(
-                $"usage: .ci/kubernetes [--no-build] [STEP...]\nThe steps are {string.Join(", ", known)}."
+                $"usage: .ci/kubernetes [--no-build] [STEP...]\nThe steps are {NamesOf(Step.All)}.\nOr name only steps of a single replica: {NamesOf(Step.OfSingleReplica)}."
             );
         }
 
@@ -26,7 +28,8 @@ internal static class KubernetesCommand
         {
             var failed = await CountFailuresAsync(
                 logs,
-                Step.All.Where(step => names.Length == 0 || names.Contains(step.Name))
+                isSingle ? "single" : "shop",
+                steps.Where(step => names.Length == 0 || names.Contains(step.Name))
             );
             Console.WriteLine(
                 failed == 0
@@ -48,12 +51,14 @@ internal static class KubernetesCommand
         }
     }
 
-    private static async Task<int> CountFailuresAsync(string logs, IEnumerable<Step> steps)
+    private static string NamesOf(Step[] steps) => string.Join(", ", steps.Select(step => step.Name));
+
+    private static async Task<int> CountFailuresAsync(string logs, string overlay, IEnumerable<Step> steps)
     {
         using var deployment = new Deployment(logs);
         using var customer = new Customer();
         Console.WriteLine("deploying the shop");
-        var service = await deployment.CreateAsync();
+        var service = await deployment.CreateAsync(overlay);
         await Clock.UntilAsync(deployment.IsRolledOutAsync, "the first pods are ready");
         await customer.LogInAsync(service);
         await using var traffic = new Traffic(customer, deployment, service);

@@ -24,6 +24,14 @@ internal sealed record Step(string Name, bool IsOrderly, Func<StepRunner, Task> 
         new("freeze", IsOrderly: false, runner => runner.FreezeAsync()),
     ];
 
+    /// <summary>The steps of a shop that begins with one pod, and whose seed is an ordinary Service. They need a Kubernetes of their own.</summary>
+    public static readonly Step[] OfSingleReplica =
+    [
+        new("broken", IsOrderly: true, runner => runner.DeployBrokenVersionAsync()),
+        new("join", IsOrderly: true, _ => ScaleAsync(3)),
+        new("replace", IsOrderly: true, runner => runner.RollAsync("rollout", "restart", "deployment/web")),
+    ];
+
     private static Task ScaleAsync(int replicas) =>
         Deployment.KubectlAsync("scale", "deployment/web", $"--replicas={replicas}");
 }

@@ -43,6 +43,17 @@ internal sealed class StepRunner(Deployment deployment, Customer customer, Traff
         );
     }
 
+    /// <summary>The new pod gets an address, and its process fails at each start. Its third restart comes after about 40 seconds.</summary>
+    public async Task DeployBrokenVersionAsync()
+    {
+        await Deployment.KubectlAsync("set", "env", "deployment/web", "DOTNET_STARTUP_HOOKS=Missing");
+        await Clock.UntilAsync(
+            async () => (await deployment.PodsAsync()).Any(pod => pod.Restarts >= 3),
+            "the new pod keeps failing"
+        );
+        await Deployment.KubectlAsync("rollout", "undo", "deployment/web");
+    }
+
     public async Task EvictAsync()
     {
         var holder = await HolderAsync();
