@@ -71,16 +71,16 @@ public sealed class InvalidationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_publish_after_the_stop_causes_a_warning()
     {
-        await using var only = await Instance.StartAsync(
-            null,
-            new Setup { After = swim => swim.AddClusterInvalidation<Handler<int>>() }
-        );
-        await only.StopAsync(Deadline.Token);
-        await Of<int>(only).Others.PublishAsync("late", Deadline.Token);
+        var setup = new Setup { After = swim => swim.AddClusterInvalidation<Handler<int>>() };
+        await using var first = await Instance.StartAsync(null, setup);
+        await using var second = await Instance.StartAsync(first, setup);
+        await second.StopAsync(Deadline.Token);
+        await Of<int>(second).Others.PublishAsync("late", Deadline.Token);
 
-        await only.WarnsAsync("after its member had stopped");
+        await second.WarnsAsync("after its member had stopped");
     }
 
     [Theory]

@@ -118,9 +118,9 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         _memory?.Dispose();
     }
 
-    /// <summary>Whether a load replaces the cached value on purpose, and not because that is missing or old.</summary>
-    private static bool IsForcedRefresh(FusionCacheEntryOptions options) =>
-        options is { SkipMemoryCacheRead: true, SkipMemoryCacheWrite: false };
+    /// <summary>Whether a load is meant as a change: it ignores the cached value, or it asks for its message against the default options.</summary>
+    private bool IsForcedRefresh(FusionCacheEntryOptions options) =>
+        options.SkipMemoryCacheRead || _cache is { DefaultEntryOptions.SkipBackplaneNotifications: true };
 
     /// <summary>
     /// FusionCache sends the same message for a load as for a Set, and the time of a Set can fall into a load. Without a second level, mistaking

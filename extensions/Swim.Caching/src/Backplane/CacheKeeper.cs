@@ -222,7 +222,7 @@ internal sealed class CacheKeeper : Extension
         {
             WarnOfLoss(WhyUnconfirmed());
         }
-        else if (_mayWarnOfLoss)
+        else if (_mayWarnOfLoss && View.Snapshot?.Members.Count > 0)
         {
             Sender.WarnOfNextRemoval();
         }

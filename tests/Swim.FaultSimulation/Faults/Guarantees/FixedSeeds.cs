@@ -19,7 +19,7 @@ internal sealed record FixedSeeds(int Count, FaultKind FirstKind)
     public static readonly FixedSeeds Workers = new(4, ProcessFaults.Crash);
     public static readonly FixedSeeds StrictWorkers = new(2, TransportFaults.RejectingFirewall);
     public static readonly FixedSeeds Caches = new(25, ProcessFaults.Tool) { HasAliases = true };
-    public static readonly FixedSeeds OwnCaches = new(5, LinkFaults.Partition);
+    public static readonly FixedSeeds OwnCaches = new(5, LinkFaults.OneWay);
     public static readonly FixedSeeds StrictCaches = new(8, TransportFaults.NoChannels);
     public static readonly FixedSeeds Hubs = new(25, ProcessFaults.ScaleIn);
     public static readonly FixedSeeds Presence = new(22, ProcessFaults.Restart);
