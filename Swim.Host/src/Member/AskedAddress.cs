@@ -14,6 +14,9 @@ internal sealed class AskedAddress(NodeIdentity address)
     /// <summary>The address of the member that the last answered request has reached; null unless this address is an alias.</summary>
     public NodeIdentity? Reached { get; private set; }
 
+    /// <summary>Whether it has led to more than one address.</summary>
+    public bool IsBalancer { get; private set; }
+
     /// <summary>The way that is known to lead there, because a balancer may forward only UDP or only TCP.</summary>
     public PacketChannel Channel { get; private set; } = PacketChannel.Stream;
 
@@ -40,6 +43,7 @@ internal sealed class AskedAddress(NodeIdentity address)
             return false;
         }
 
+        IsBalancer |= Reached?.HasSameAddress(member) == false;
         Reached = NodeIdentity.Unknown(member.EndPoint);
         Channel = channel == PacketChannel.Datagram ? channel : Channel;
         _returnsInRow = isSelf ? _returnsInRow + (channel == Channel ? 1 : 0) : 0;

@@ -103,14 +103,14 @@ internal sealed partial class HostedMember : IGuardedMember
         }
     }
 
-    public void SendDatagram(NodeIdentity to, ReadOnlySpan<byte> packet)
+    public void SendDatagram(NodeIdentity to, ReadOnlySpan<byte> packet, bool isNewFlow = false)
     {
         var envelope = Guard.Wrap(to, packet, PacketChannel.Datagram);
         Aliases.NoteSent(to, PacketChannel.Datagram);
 
-        if (Aliases.IsAlias(to) && !IsOutOfReach(to, null))
+        if ((isNewFlow || Aliases.IsAlias(to)) && !IsOutOfReach(to, null))
         {
-            _effects.SendFromNewPort(to, envelope);
+            _effects.SendDatagram(to, envelope, isNewFlow: true);
         }
         else
         {
@@ -182,13 +182,8 @@ internal sealed partial class HostedMember : IGuardedMember
     void IGuardedMember.TryAddress(NodeIdentity newcomer) =>
         new PathPacket(this, newcomer) { Purpose = StreamPurpose.Announce }.Send();
 
-    void IGuardedMember.NoteHello(NodeIdentity sender)
-    {
-        if (Instance.ConnectionState == ConnectionState.Idle)
-        {
-            Notice(new Finding.SeedAnswered(null, sender));
-        }
-    }
+    void IGuardedMember.NoteHello(NodeIdentity sender, StreamConnection? connection) =>
+        Aliases.TakeHello(sender, ChannelOf(connection));
 
     void IGuardedMember.CountCopy() => Telemetry.Refused(SwimError.Replayed);
 

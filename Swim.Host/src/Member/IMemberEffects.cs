@@ -4,10 +4,8 @@ namespace Swim.Host;
 internal interface IMemberEffects
 {
     /// <summary>False if the system has no route for the datagram, or forbids it.</summary>
-    bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data);
-
-    /// <summary>R16.13: sends a datagram from a port that is closed at once, so that a load balancer takes it for a new flow.</summary>
-    void SendFromNewPort(NodeIdentity to, ReadOnlySpan<byte> data);
+    /// <param name="isNewFlow">R16.13: whether it comes from a port that is closed at once, so that a load balancer chooses anew.</param>
+    bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data, bool isNewFlow = false);
 
     /// <summary>Sends over the given connection, or else over one that this member opens, which is narrow or not (R16.11).</summary>
     void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use);

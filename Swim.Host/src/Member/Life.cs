@@ -134,8 +134,9 @@ internal sealed record Life
         return met with { CanServe = met.CanServe || (CanServe && isNewcomer && !HasEndedSearch) };
     }
 
-    /// <summary>It acts alone, and has no seed to wait for.</summary>
-    public Life ServeAlone() => this with { CanServe = true };
+    /// <summary>Decides for a member that acts alone, and has never met another, by whether it has a seed to wait for.</summary>
+    public Life ServeAlone(bool awaitsSeed = false) =>
+        Stage == LifeStage.Alone && !HasEndedSearch ? this with { CanServe = !awaitsSeed } : this;
 
     public Life ReleaseWrites() => (this with { HoldsWrites = false }).Settled();
 

@@ -56,7 +56,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
     public void ReleaseWrites() => Publish(Now.ReleaseWrites());
 
     /// <inheritdoc cref="Life.ServeAlone"/>
-    public void ServeAlone() => Publish(Now.ServeAlone());
+    public void ServeAlone(bool awaitsSeed) => Publish(Now.ServeAlone(awaitsSeed));
 
     public void BeginStop() => Publish(Now.BeginStop());
 

@@ -19,6 +19,9 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
     /// <summary>The purpose of its frame; null for a datagram.</summary>
     public StreamPurpose? Purpose { get; init; }
 
+    /// <summary>Whether its datagram comes from a new port (R16.13).</summary>
+    public bool IsNewFlow { get; init; }
+
     /// <summary>The connection to take; null for one that the purpose chooses.</summary>
     public StreamConnection? Connection { get; init; }
 
@@ -39,7 +42,7 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
     }
 
     public void SendTo(NodeIdentity destination, ReadOnlySpan<byte> data) =>
-        member.SendDatagram(destination, data);
+        member.SendDatagram(destination, data, IsNewFlow);
 
     public bool TrySendOverStream(NodeIdentity destination, ReadOnlySpan<byte> data, bool isAnswer)
     {

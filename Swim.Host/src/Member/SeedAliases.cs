@@ -30,6 +30,9 @@ internal sealed class SeedAliases(HostedMember member) : Feature
 
     public bool IsAlias(NodeIdentity seed) => Find(seed)?.Reached is not null;
 
+    /// <inheritdoc cref="AskedAddress.IsBalancer"/>
+    public bool IsBalancer(NodeIdentity seed) => Find(seed) is { IsBalancer: true };
+
     /// <summary>The address of the member that a seed has last reached, which is the seed itself unless that is an alias.</summary>
     public NodeIdentity Resolve(NodeIdentity seed) => Find(seed)?.Reached ?? seed;
 
@@ -92,6 +95,22 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         return true;
     }
 
+    /// <summary>A seed of an earlier release sends no referral. But with keys, its Hello names the address that it advertises (R18.2).</summary>
+    public void TakeHello(NodeIdentity sender, PacketChannel channel)
+    {
+        var address = NodeIdentity.Unknown(sender.EndPoint);
+
+        if (member.Life.Now.HasMetNobody && _asked.Count > 0)
+        {
+            if (Find(address) is null)
+            {
+                AskReached(address, channel);
+            }
+
+            member.Notice(new Finding.SeedAnswered(null, sender));
+        }
+    }
+
     /// <summary>An address at which a member is up is that member's own, even if it has been an alias.</summary>
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
@@ -120,12 +139,8 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         seed.Generation == 0 ? _asked.GetValueOrDefault(Referral.NumberOf(seed)) : null;
 
     private bool NeedsRequest(AskedAddress alias) =>
-        member.Life.Now switch
-        {
-            { IsDefunct: true } or { HasMetNobody: true, CanServe: true } => false,
-            { HasMetNobody: true } when alias.MayReachOnlySelf => true,
-            _ => !AreExplored,
-        };
+        member.Life.Now is not ({ IsDefunct: true } or { HasMetNobody: true, CanServe: true })
+        && (!AreExplored || alias.MayReachOnlySelf);
 
     private bool TryTakeAnswer(AskedAddress? asked, NodeIdentity reached, StreamConnection? connection)
     {

@@ -98,11 +98,7 @@ internal sealed class AssembledMember
         ]);
         var form = Member.Guard.Credentials.Sending is null ? "plain" : "encrypted";
         Log.Started(Member.Logger, identity, options.ClusterName, world.Local, form);
-        Diagnosis.Joining.Begin(
-            Joiner is null ? false
-            : given.Any(seed => seed.Literal is not null) ? true
-            : null
-        );
+        BeginSearch(hasAddress: given.Any(seed => seed.Literal is not null));
     }
 
     public HostedMember Member { get; }
@@ -163,7 +159,6 @@ internal sealed class AssembledMember
         );
         var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());
         signatures?.Self = () => (instance.Identity, instance.Incarnation);
-        var life = Life.AtStart(seeks: hasSeeds && options.AloneAfter > TimeSpan.Zero, options.Config.Syncs);
         member = new HostedMember(
             options,
             world.Keys,
@@ -171,11 +166,22 @@ internal sealed class AssembledMember
             world.Clock,
             world.Telemetry,
             world.Effects,
-            hasSeeds ? life : life.ServeAlone()
+            Life.AtStart(seeks: hasSeeds && options.AloneAfter > TimeSpan.Zero, options.Config.Syncs)
         );
         member.Metadata.PublicKey = signatures?.PublicKey ?? default;
         member.Metadata.Traits = new(LosesKeys: world.Keys.Count > 0 && !world.CanSaveKeys);
         return member;
+    }
+
+    /// <param name="hasAddress">Whether a seed is known without a lookup.</param>
+    private void BeginSearch(bool hasAddress)
+    {
+        Member.Life.ServeAlone(awaitsSeed: hasAddress);
+        Diagnosis.Joining.Begin(
+            Joiner is null ? false
+            : hasAddress ? true
+            : null
+        );
     }
 
     private Feature[] StateFeatures(StateLifetimes lifetimes)

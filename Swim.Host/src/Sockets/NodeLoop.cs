@@ -169,18 +169,15 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         _alarm.Dispose();
     }
 
-    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data)
+    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data, bool isNewFlow = false)
     {
         foreach (var check in _portChecks)
         {
             check.AskAgain(to.EndPoint);
         }
 
-        return Packets.Send(to, data);
+        return Packets.Send(to, data, isNewFlow);
     }
-
-    public void SendFromNewPort(NodeIdentity to, ReadOnlySpan<byte> data) =>
-        Packets.SendFromNewPort(to.EndPoint, data);
 
     public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use) =>
         Streams!.Send(to, data, over, use);

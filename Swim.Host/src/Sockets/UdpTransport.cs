@@ -142,7 +142,7 @@ internal sealed class UdpTransport : IDisposable
     }
 
     /// <inheritdoc cref="IMemberEffects.SendDatagram"/>
-    public bool Send(NodeIdentity destination, ReadOnlySpan<byte> data)
+    public bool Send(NodeIdentity destination, ReadOnlySpan<byte> data, bool isNewFlow = false)
     {
         try
         {
@@ -154,7 +154,11 @@ internal sealed class UdpTransport : IDisposable
             {
                 var from = _source?.IsIPv4 == destination.IsIPv4 ? _source.Value.Message : null;
 
-                if (from is null || !Linux.TrySend(_socket, data, address, from))
+                if (isNewFlow)
+                {
+                    SendFromNewPort(destination.EndPoint, data);
+                }
+                else if (from is null || !Linux.TrySend(_socket, data, address, from))
                 {
                     _socket.SendTo(data, SocketFlags.None, address);
                 }
@@ -180,38 +184,24 @@ internal sealed class UdpTransport : IDisposable
         }
     }
 
-    /// <inheritdoc cref="IMemberEffects.SendFromNewPort"/>
-    public void SendFromNewPort(IPEndPoint destination, ReadOnlySpan<byte> data)
-    {
-        if (IsCutOff || IsSeparatedFrom?.Invoke(destination) == true)
-        {
-            return;
-        }
-
-        try
-        {
-            using var socket = new Socket(destination.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-
-            // Firewalls and AllowedNetworks expect the address from which the other datagrams come.
-            var source = _source?.Address ?? LocalEndPoint.Address;
-
-            if (source.AddressFamily == destination.AddressFamily)
-            {
-                socket.Bind(new IPEndPoint(source, 0));
-            }
-
-            socket.SendTo(data, destination);
-            _telemetry.Sent(data.Length);
-        }
-        catch (SocketException)
-        {
-            _telemetry.SendFailed();
-        }
-    }
-
     public void Dispose()
     {
         _isDisposed = true;
         _socket.Dispose();
+    }
+
+    private void SendFromNewPort(IPEndPoint destination, ReadOnlySpan<byte> data)
+    {
+        using var socket = new Socket(destination.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+
+        // Firewalls and AllowedNetworks expect the address from which the other datagrams come.
+        var source = _source?.Address ?? LocalEndPoint.Address;
+
+        if (source.AddressFamily == destination.AddressFamily)
+        {
+            socket.Bind(new IPEndPoint(source, 0));
+        }
+
+        socket.SendTo(data, destination);
     }
 }

@@ -26,5 +26,5 @@ internal interface IGuardedMember
     void TryAddress(NodeIdentity newcomer);
 
     /// <summary>A member has got an encrypted packet of ours, and asks for its proof at the address that it advertises.</summary>
-    void NoteHello(NodeIdentity sender) { }
+    void NoteHello(NodeIdentity sender, StreamConnection? connection) { }
 }

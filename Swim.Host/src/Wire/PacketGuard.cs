@@ -314,7 +314,7 @@ internal sealed partial class PacketGuard(
             var oldest = session.FirstWithin(TimeSpan.FromMilliseconds(hello.Value));
             var answer = new Hello(number, false, oldest, member.Identity, ring);
             member.Send(hello.Source, Encrypt(answer, session, cipher), connection);
-            member.NoteHello(hello.Source);
+            member.NoteHello(hello.Source, connection);
             return SwimError.None;
         }
 

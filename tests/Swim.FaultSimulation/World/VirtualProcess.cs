@@ -238,11 +238,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     public override void Arrived(NodeIdentity source, SwimError refusal) => Opened?.Invoke(source, refusal);
 
-    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data) =>
-        Transport.SendDatagram(to, data.ToArray());
-
-    public void SendFromNewPort(NodeIdentity to, ReadOnlySpan<byte> data) =>
-        Transport.SendDatagram(to, data.ToArray(), isNewFlow: true);
+    public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data, bool isNewFlow = false) =>
+        Transport.SendDatagram(to, data.ToArray(), isNewFlow);
 
     public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use)
     {

@@ -5,13 +5,12 @@ namespace Swim.FaultSimulation;
 /// <summary>The sockets of membership in one process: its datagrams, its streams, and its checks of other machines' ports.</summary>
 internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess process)
 {
-    private const int NewPort = 49152;
-
     private readonly Dictionary<StreamConnection, VirtualStream> _streams = [];
     private readonly Dictionary<(VirtualProcess Peer, IPEndPoint At, bool IsNarrow), VirtualStream> _opened =
     [];
     private readonly Dictionary<IPEndPoint, DialFailure> _failing = [];
     private readonly List<PortCheck> _checks = [];
+    private int _newFlows;
 
     /// <summary>What it has sent, with the headers of one packet for each datagram and each frame.</summary>
     public long BytesSent { get; private set; }
@@ -42,7 +41,9 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
                 Arrive(
                     receiver,
                     bytes,
-                    isNewFlow ? new(Machine.EndPoint.Address, NewPort) : Machine.EndPoint
+                    isNewFlow
+                        ? new(Machine.EndPoint.Address, 49152 + (_newFlows++ % 16384))
+                        : Machine.EndPoint
                 );
             }
         }

@@ -13,8 +13,14 @@ public sealed class JoiningTests
         var seed = _cluster.Add();
         var one = _cluster.Start(Defaults, seed);
         List<double> asked = [];
-        _cluster.Tap = (_, _, _) => asked.Add(_cluster.Seconds);
+        var datagrams = 0;
+        one.Process.Log.OnLog += entry =>
+            asked.AddRange(entry.Id == TestLog.AskingSeed ? [_cluster.Seconds] : []);
+        _cluster.Tap = (_, _, _) => datagrams++;
         _cluster.Run(180);
+
+        // R16.13: the refused stream of a round is followed by one request from a new port.
+        Assert.InRange(datagrams, asked.Count, 2 * asked.Count);
         var waits = asked.Zip(asked.Skip(1), (earlier, later) => later - earlier);
         Assert.All(
             waits,

@@ -39,13 +39,17 @@ public sealed class LoneReadinessTests
 
     [Theory]
     [InlineData(0)]
+    [InlineData(0.15)]
     [InlineData(30)]
-    public void R17_12_A_new_instance_is_not_ready_until_its_silent_seed_is_no_longer_listed(int aloneAfter)
+    public void R17_12_A_new_instance_is_not_ready_until_its_silent_seed_is_no_longer_listed(
+        double aloneAfter
+    )
     {
         var added = _cluster.Add(Listed with { AloneAfter = TimeSpan.FromSeconds(aloneAfter) });
         _cluster.Names["pods"] = [added.EndPoint, IPEndPoint.Parse("192.0.2.9:7946")];
         _cluster.LookupSeconds = 0.2;
         added.Start();
+        Assert.Equal(aloneAfter == 0, added.Process.IsReady);
         _cluster.Run(60);
         Assert.False(added.Process.IsReady);
 

@@ -192,6 +192,59 @@ public sealed class SeedAliasTests
     public void R16_13_The_number_of_an_address_is_that_of_the_wire_format() =>
         Assert.Equal(693758440800UL, Referral.NumberOf(NodeIdentity.Unknown(VirtualBalancer.EndPoint)));
 
+    [Fact]
+    public void R16_13_A_stranger_that_asks_from_many_ports_causes_one_hint()
+    {
+        var seed = StartSeed();
+        Prepare(hasKey: true);
+        var stranger = AddBalanced().Start();
+        _cluster.Run(0.1);
+        _cluster.Balancer.Machines.Add(seed);
+        _cluster.Run(15);
+
+        Assert.Single(seed.Hints, hint => hint.Kind == SwimHintKind.Stranger);
+        Assert.Contains("ClusterName and keys", stranger.Hint(SwimHintKind.NoAnswer)?.Text);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R16_13_Two_of_three_strict_members_are_a_majority_and_warn_only_of_a_balancer(bool isBalanced)
+    {
+        _options = _options with { StrictGuarantees = true };
+        VirtualMachine[] all = [AddBalanced(), AddBalanced(), AddBalanced()];
+
+        foreach (var one in all[..2])
+        {
+            one.Options = isBalanced
+                ? one.Options
+                : _options with
+                {
+                    Seeds = [.. all.Select(seed => SeedAt(seed.SecondEndPoint))],
+                };
+            one.Start();
+        }
+
+        _cluster.Run(8);
+        Assert.False(all[0].Parts.Diagnosis.MayBeCutOff);
+        Assert.Equal(
+            isBalanced,
+            all[0].Process.Log.Entries().Exists(entry => entry.Message.Contains("load balancer"))
+        );
+    }
+
+    [Fact]
+    public void R16_13_A_member_joins_although_a_balancer_without_TCP_keeps_its_datagrams_at_a_dead_instance()
+    {
+        Prepare(hasKey: true, PacketChannel.Datagram);
+        _cluster.Balancer.Machines.Add(StartSeed());
+        var added = AddBalanced();
+        _cluster.Balancer.Flows[added] = AddBalanced();
+        added.Start();
+
+        _cluster.Within(8, () => _cluster.IsWhole);
+    }
+
     private static SeedAddress SeedAt(IPEndPoint address) => SeedAddress.Parse($"{address}");
 
     private void Prepare(bool hasKey, PacketChannel? only = null)

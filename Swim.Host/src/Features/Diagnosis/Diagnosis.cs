@@ -11,6 +11,9 @@ internal sealed class Diagnosis : Feature
     // Clocks are corrected by less than that all the time.
     private const double ClockToleranceSeconds = 5;
 
+    // Linux has the lowest of the usual systems.
+    private const int FirstEphemeralPort = 32768;
+
     // So long after this member first knew another one, it has heard of its earlier generation.
     private static readonly TimeSpan Arrival = TimeSpan.FromMinutes(1);
 
@@ -87,10 +90,7 @@ internal sealed class Diagnosis : Feature
                 LookAtClock();
                 Joining.ExpectsOthers =
                     _arrivedAt is null
-                    && (
-                        _member.Clock.Now < _expectsOthersUntil
-                        || (asked.Seeds.Count > 0 && asked.Seeds.All(_member.Aliases.ReachesOnlySelf))
-                    );
+                    && (_member.Clock.Now < _expectsOthersUntil || MayBeFirstBehindBalancer(asked.Seeds));
                 Joining.Asked(asked.Seeds, asked.Unresolved, asked.FailedProviders);
                 break;
             case Finding.SeedAnswered answer when _member.Snapshot.Members.Count == 0:
@@ -145,9 +145,9 @@ internal sealed class Diagnosis : Feature
             return;
         }
 
-        if (!Joining.HandleRefusal(source, refusal) && Hints.IsNews(SwimHintKind.Stranger, source))
+        if (!Joining.HandleRefusal(source, refusal) && Hints.IsNews(SwimHintKind.Stranger, SenderAt(source)))
         {
-            Hints.Add(SwimHintKind.Stranger, $"A packet from {source.EndPoint} {advice}.", source);
+            Hints.Add(SwimHintKind.Stranger, $"A packet from {source.EndPoint} {advice}.", SenderAt(source));
         }
     }
 
@@ -267,6 +267,17 @@ internal sealed class Diagnosis : Feature
             Hints.Add(Trouble.ClockBehind(sign));
         }
     }
+
+    private bool MayBeFirstBehindBalancer(IReadOnlyList<NodeIdentity> seeds) =>
+        _member.Life.Now.Stage == LifeStage.Seeking
+        && seeds.Count > 0
+        && seeds.Select(_member.Aliases.Resolve).All(Self.HasSameAddress);
+
+    /// <summary>R16.13: requests for an alias come from ever new ports, which are one sender where members have a fixed port.</summary>
+    private NodeIdentity SenderAt(NodeIdentity source) =>
+        source.Port >= FirstEphemeralPort && Self.Port < FirstEphemeralPort
+            ? NodeIdentity.Unknown(new IPEndPoint(source.EndPoint.Address, Self.Port))
+            : source;
 
     private static NodeIdentity AddressOf(NodeIdentity member) => NodeIdentity.Unknown(member.EndPoint);
 }

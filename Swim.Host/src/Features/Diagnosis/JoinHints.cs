@@ -269,7 +269,7 @@ internal sealed class JoinHints(
             _ when WhyOutOfReach() is { } text => NoAnswer(text),
             _ when !hasWaited => null,
             _ when RecentAnswer is { } own && own.Member == self() => NoAnswer(
-                $"The seed {own.Seed?.EndPoint} leads back to this member, and no other member has answered ({SeedNames}). The first instance of a service waits for AloneAfter. If others run, check that they reach this member at {self().EndPoint}."
+                $"The seed {own.Seed?.EndPoint} leads back to this member, and no other member has answered ({SeedNames}). The first instance of a service waits for AloneAfter. If others run, check that this member has their ClusterName and keys, and that they reach it at {self().EndPoint}."
             ),
             _ when RecentAnswer is { } answer => NoAnswer(
                 $"A seed ({answer.Seed?.EndPoint.ToString() ?? SeedNames}) answers, but this member cannot reach it at {answer.Member.EndPoint}, which it advertises. Set Advertise at that seed to an address that all members reach, or open the way to that address."

@@ -14,6 +14,8 @@ internal sealed class Arrival : Feature
     private readonly HostedMember _member;
     private readonly Joiner? _joiner;
     private bool _awaitsSeed = true;
+    private bool _knowsSeeds;
+    private bool _ignoresLaterSeeds;
     private long _meetsUntil;
     private bool _hasTraitsToSay;
 
@@ -41,9 +43,8 @@ internal sealed class Arrival : Feature
         }
         else if (finding is Finding.SeedsAsked asked)
         {
-            // Without AloneAfter, the member acts alone before its first lookup has ended.
-            var isTooEarly = _member.Options.AloneAfter == TimeSpan.Zero && !_joiner!.HasLookedUp;
-            _awaitsSeed = isTooEarly || asked is not { Seeds: [], Unresolved: [], FailedProviders: [] };
+            _awaitsSeed = asked is not { Seeds: [], Unresolved: [], FailedProviders: [] };
+            _knowsSeeds = _joiner!.HasLookedUp;
             ServeUnlessSeedIsAwaited();
         }
     }
@@ -108,12 +109,16 @@ internal sealed class Arrival : Feature
         }
     }
 
-    /// <summary>R17.12: a new instance whose seeds do not let it in must not look ready, because a deployment would then stop the old ones.</summary>
+    /// <summary>
+    /// R17.12: a new instance whose seeds do not let it in must not look ready, because a deployment would then stop the old ones. That holds for
+    /// all seeds of its first lookup, even if that lookup outlasts <see cref="SwimNodeOptions.AloneAfter"/>.
+    /// </summary>
     private void ServeUnlessSeedIsAwaited()
     {
-        if (!_awaitsSeed && _member.Life.Now.Stage == LifeStage.Alone)
+        if (!_ignoresLaterSeeds)
         {
-            _member.Life.ServeAlone();
+            _member.Life.ServeAlone(_awaitsSeed);
+            _ignoresLaterSeeds = _knowsSeeds && _member.Life.Now.CanServe;
         }
     }
 }

@@ -12,6 +12,7 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
 {
     private readonly HashSet<NodeIdentity> _answered = [];
     private bool _isReached;
+    private bool _hasWarned;
 
     public override void Probed(in SwimProbe probe)
     {
@@ -26,7 +27,23 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
         LookSoon();
     }
 
-    public override void Noticed(Finding finding) => LookSoon();
+    public override void Noticed(Finding finding)
+    {
+        if (
+            !_hasWarned
+            && finding is Finding.SeedAnswered { Seed: { } alias }
+            && member.Aliases.IsBalancer(alias)
+        )
+        {
+            _hasWarned = true;
+            Log.DoubtfulSetting(
+                member.Logger,
+                $"The seed {alias.EndPoint} is a load balancer, so StrictGuarantees cannot count the instances, and any two of them can begin a second lease. Set Seeds to a name or a list that has all instances."
+            );
+        }
+
+        LookSoon();
+    }
 
     public override void Tick()
     {

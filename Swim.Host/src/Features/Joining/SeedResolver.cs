@@ -80,7 +80,11 @@ internal sealed class SeedResolver(HostedMember member, SeedAddress[] given, Act
         );
 
     /// <summary>How many other instances the seeds stand for; null while an answer is missing. A name without addresses counts as one.</summary>
-    public int? OtherInstances => IsWaiting ? null : Instances.Length + Unresolved.Length + _failed.Count;
+    public int? OtherInstances =>
+        IsWaiting ? null : Instances.Length - (HasOwnAlias ? 1 : 0) + Unresolved.Length + _failed.Count;
+
+    /// <summary>R16.13: whether one address of a list is this member's. A single address may be a balancer that hides other instances.</summary>
+    private bool HasOwnAlias => Instances is { Length: > 1 } all && all.Any(member.Aliases.ReachesOnlySelf);
 
     private IEnumerable<SeedAddress> All =>
         given

@@ -9,14 +9,14 @@ internal sealed class SilentSeeds(HostedMember member) : Feature
     // Where datagrams get through a local network, the answer comes sooner, and no connection is opened in vain.
     private static readonly TimeSpan DatagramHeadStart = TimeSpan.FromMilliseconds(5);
 
-    // Together these last until VacantSeeds first checks the port.
-    private const int MaxRedials = 28;
+    // VacantSeeds has first checked the port by then.
+    private static readonly TimeSpan RedialTime = TimeSpan.FromSeconds(1.6);
     private static readonly TimeSpan RedialPause = TimeSpan.FromMilliseconds(50);
 
     private readonly List<NodeIdentity> _silent = [];
+    private readonly long _redialsUntil = member.Clock.After(RedialTime);
     private NodeIdentity[] _seeds = [];
     private int _turn;
-    private int _redials;
 
     /// <summary>These seeds were asked by datagram, but for the active members.</summary>
     public void ExpectAnswers(NodeIdentity[] seeds)
@@ -38,15 +38,9 @@ internal sealed class SilentSeeds(HostedMember member) : Feature
         {
             _silent.Remove(alias);
         }
-        else if (
-            finding is Finding.StreamFailed failed
-            && MayBeBalancer(failed.Member)
-            && _silent.Count == 0
-            && _redials++ < MaxRedials
-        )
+        else if (finding is Finding.StreamFailed failed && MayBeBalancer(failed.Member))
         {
-            _silent.Add(failed.Member);
-            DueAt = member.Clock.After(RedialPause);
+            AskInNewFlow(failed.Member);
         }
     }
 
@@ -65,7 +59,24 @@ internal sealed class SilentSeeds(HostedMember member) : Feature
     /// this member take itself for the first instance.
     /// </summary>
     private bool MayBeBalancer(NodeIdentity seed) =>
-        member.Life.Now.Stage == LifeStage.Seeking
+        member.Life.Now.HasMetNobody
         && _seeds.Contains(seed)
         && _seeds.Count(other => other.IsIPv4 == seed.IsIPv4) == 1;
+
+    /// <summary>
+    /// A balancer that forwards only UDP may keep this member's datagrams at a dead instance. But further datagrams must wait, because they
+    /// would use up the few errors by which a machine reports a closed port.
+    /// </summary>
+    private void AskInNewFlow(NodeIdentity seed)
+    {
+        if (member.Clock.Now >= _redialsUntil && !member.Aliases.IsAlias(seed))
+        {
+            new PathPacket(member, seed) { Kind = MessageKind.Announce, IsNewFlow = true }.Send();
+        }
+        else if (member.Clock.Now < _redialsUntil && _silent.Count == 0)
+        {
+            _silent.Add(seed);
+            DueAt = member.Clock.After(RedialPause);
+        }
+    }
 }
