@@ -8,6 +8,9 @@ internal interface IJobEffects
     /// <summary>Whether the record of a run, which all members read, must not have the message of its exception.</summary>
     bool HidesErrors { get; }
 
+    /// <summary>Counts the crashes during the runs; null if the job has no lease.</summary>
+    CrashGuard? Crashes { get; }
+
     /// <summary>Begins a run, whose end comes back in <see cref="JobTurns.Ended"/>.</summary>
     void Begin(JobRun run);
 

@@ -160,4 +160,18 @@ internal static partial class JobLog
         "A service of the job {Job} has thrown an exception when it was disposed"
     )]
     public static partial void NotDisposed(ILogger logger, Exception exception, string job);
+
+    [LoggerMessage(
+        55,
+        LogLevel.Warning,
+        "{Count} instances in a row have crashed or were lost while they ran the job {Job}, so its next attempt waits for {Seconds:0} s. Check whether the job ends its process, for example by using too much memory"
+    )]
+    public static partial void KeepsCrashing(ILogger logger, int count, string job, double seconds);
+
+    [LoggerMessage(
+        57,
+        LogLevel.Warning,
+        "The job or worker {Name} begins at this member, although its seeds have never answered: {Seeds}. If instances run there behind a firewall or a network policy, the work runs twice. Open the port for UDP and TCP, or set Swim:StrictGuarantees"
+    )]
+    public static partial void BeginsWithoutSeeds(ILogger logger, string name, string seeds);
 }

@@ -53,6 +53,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     /// <summary>Null if the job has no lease.</summary>
     public Lease? Lease { get; private set; }
 
+    public CrashGuard? Crashes { get; private set; }
+
     public override TimeSpan? FinishTime => _setup.FinishTime;
 
     public override string PartName => $"job {Job.Name}";
@@ -145,6 +147,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
+        UnansweredSeeds.Of(Member).Observe(View);
+
         if (!_hasMember && Stage == StopStage.NotStopping)
         {
             _hasMember = true;
@@ -261,6 +265,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
         Lease?.Changed += LeaseChanged;
         Lease?.Founded += Founded;
+        Crashes = Lease is null ? null : new CrashGuard(Effects, Lease, Schedule is not null, WarnOfCrashes);
         Turns = new JobTurns(Job, options, saved, Lease, this, _logger);
         Jobs.List(this);
         Step();
@@ -336,6 +341,9 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Effects.Post(Step);
     }
 
+    private void WarnOfCrashes(int count, TimeSpan wait) =>
+        JobLog.KeepsCrashing(_logger, count, Job.Name, wait.TotalSeconds);
+
     private void WarnIfSeedsAreSilent()
     {
         var reach = View.Reach;
@@ -352,6 +360,10 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
                 Job.Name,
                 "No seed has answered within AloneAfter, so it may be running there too. To wait for MaxPartitionTime instead, set Swim:LeasesWaitForSeeds"
             );
+        }
+        else if (!_hasWarnedOfSeeds)
+        {
+            UnansweredSeeds.Of(Member).WarnAtBegin(View, Job.Name);
         }
     }
 

@@ -57,6 +57,15 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     /// <summary>How this member has come by its latest lease. It is set before the status tells of that lease.</summary>
     public Succession Succession { get; private set; }
 
+    /// <summary>How long this member has waited for the lease of a silent holder to expire; zero after a release or a visible crash.</summary>
+    public TimeSpan ExpiryWait { get; private set; }
+
+    /// <summary>
+    /// R22.16: whether this holder repeats work after a crash, and none of the other voters has that report yet. Of two voters, the holder
+    /// is a quorum by itself, so its report could otherwise end with its process.
+    /// </summary>
+    public bool AwaitsCopy { get; private set; }
+
     public long NextReport() => ++_reports;
 
     public void RaiseFounded(Founding<NodeIdentity> founding) => Founded?.Invoke(founding);
@@ -73,7 +82,7 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     /// <summary>Takes the outcome of a step, and tells the jobs if it concerns them.</summary>
     /// <param name="members">Has the names of the members.</param>
     /// <param name="isNews">Whether the jobs are to be told in any case.</param>
-    public void Take(in LeaseOutcome<NodeIdentity> outcome, LeaseMembers members, bool isNews)
+    public void Take(in LeaseOutcome<NodeIdentity> outcome, LeaseMembers members, bool isNews, AwakeTime now)
     {
         var before = _state;
         _state = outcome.State;
@@ -88,7 +97,14 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
         if (_state.Role.IsHolding && !before.Role.IsHolding)
         {
             Succession = Successions.After(before, _candidates);
+            var silence = (now - before.Vote.Heard?.Value.Item2) ?? 0;
+            var hasExpired = silence >= Settings.Times.LeaseTime;
+            ExpiryWait = TimeSpan.FromTicks(hasExpired ? Math.Min(silence, Settings.Times.PromiseTime) : 0);
         }
+
+        var awaitedCopy = AwaitsCopy;
+        AwaitsCopy =
+            _state.Progress?.Value is JobProgress { Crashes: { IsOpen: true, Count: > 0 } } && IsOnlyCopy();
 
         if (isNews || !outcome.Summary.Verdict.Equals(_summary.Verdict))
         {
@@ -97,16 +113,33 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
 
         _summary = isSame ? _summary : outcome.Summary;
 
-        if (
-            isNews
-            || !isSame
-            || !ReferenceEquals(before.Progress, _state.Progress)
-            || (_state.Progress is not null && HasWrittenOffOthers(before))
-        )
+        if (isNews || !isSame || awaitedCopy != AwaitsCopy || HasNewsOfRuns(before))
         {
             Changed?.Invoke(_status);
         }
     }
+
+    private bool IsOnlyCopy()
+    {
+        var peers = (_state.Role as Role<NodeIdentity>.Holding)?.tenure.Peers ?? [];
+        var others = Array.FindAll(
+            peers,
+            peer =>
+                peer.Member != _state.Self
+                && _candidates.Contains(peer.Member)
+                && LeaseProtocol.isStaying(_state, peer.Member)
+        );
+        return others.Length > 0
+            && !Array.Exists(
+                others,
+                peer => ReferenceEquals(peer.Grant?.Value.Renewal.News.Progress, _state.Progress)
+            );
+    }
+
+    /// <summary>Only a new holder reads the crashes, so a report without a run need not wake the workers of each voter.</summary>
+    private bool HasNewsOfRuns(LeaseState<NodeIdentity> before) =>
+        _state.Progress?.Value is JobProgress { Run: not null }
+        && (!ReferenceEquals(before.Progress, _state.Progress) || HasWrittenOffOthers(before));
 
     private bool HasWrittenOffOthers(LeaseState<NodeIdentity> before) =>
         !ReferenceEquals(before.Electorate, _state.Electorate)

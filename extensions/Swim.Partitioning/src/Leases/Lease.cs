@@ -32,6 +32,8 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
         remove => kept.Founded -= value;
     }
 
+    public LeaseSettings Settings => kept.Settings;
+
     public LeaseStatus Status => kept.Status;
 
     public JobProgress? Progress => (JobProgress?)kept.State.Progress?.Value;
@@ -41,6 +43,12 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
 
     /// <summary>R22.6: whether a quorum has this holder's last report.</summary>
     public bool IsReported => kept.Summary.IsReported;
+
+    /// <inheritdoc cref="KeptLease.AwaitsCopy"/>
+    public bool AwaitsCopy => kept.AwaitsCopy;
+
+    /// <inheritdoc cref="KeptLease.ExpiryWait"/>
+    public TimeSpan ExpiryWait => kept.ExpiryWait;
 
     /// <summary>Whether no job uses it any more, and it has yet to be handed over.</summary>
     public bool IsReleasing => kept.State.Jobs == 0 && !kept.Summary.IsReleased;
@@ -99,7 +107,23 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     public void Report(long number, string? mark, LatestRun run, int failures)
     {
         using var scope = driver.Enter();
-        var progress = new JobProgress(number, kept.NextReport(), mark, run, failures);
+        var progress = new JobProgress(number, kept.NextReport(), mark, run, failures, Progress?.Crashes);
+        Step(LeaseEvent<NodeIdentity>.NewReported(progress));
+    }
+
+    /// <summary>R22.16: reports the crashes, and leaves the rest of the progress as it is.</summary>
+    public void Report(long number, CrashRecord crashes)
+    {
+        using var scope = driver.Enter();
+        var known = Progress;
+        var progress = new JobProgress(
+            number,
+            kept.NextReport(),
+            known?.Mark,
+            known?.Run,
+            known?.Failures ?? 0,
+            crashes
+        );
         Step(LeaseEvent<NodeIdentity>.NewReported(progress));
     }
 

@@ -199,7 +199,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         }
 
         Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
-        lease.Take(outcome, _members, isNews);
+        lease.Take(outcome, _members, isNews, Effects.AwakeNow);
         _marks.Review(lease, _members);
         ImplicitRenewals.Review(lease, Effects.AwakeNow);
         UpdateContacts(lease, before);

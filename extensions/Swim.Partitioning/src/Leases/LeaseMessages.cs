@@ -35,10 +35,17 @@ internal sealed record LatestRun(
 /// <param name="Number">The number of the holder that reports it.</param>
 /// <param name="Sequence">Counts its reports.</param>
 /// <param name="Mark">The last run that has succeeded, in the form of the last-run file.</param>
-/// <param name="Run">The latest run.</param>
+/// <param name="Run">The latest scheduled run; null if there is none. Earlier releases cannot read a report without it.</param>
 /// <param name="Failures">How many runs in a row have failed, at any member.</param>
-internal sealed record JobProgress(long Number, long Sequence, string? Mark, LatestRun Run, int Failures)
-    : ILeaseProgress;
+/// <param name="Crashes">The crashes during the work (R22.16); null from a member of an earlier release.</param>
+internal sealed record JobProgress(
+    long Number,
+    long Sequence,
+    string? Mark,
+    LatestRun? Run,
+    int Failures,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] CrashRecord? Crashes = null
+) : ILeaseProgress;
 
 /// <summary>The JSON of a <see cref="LeaseVoters{Id}"/>.</summary>
 internal sealed record VotersJson(NodeIdentity[] Members, NodeIdentity? Tiebreaker);

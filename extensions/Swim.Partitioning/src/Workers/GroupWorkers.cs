@@ -85,7 +85,8 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     public void Resume() => _restTime = TimeSpan.Zero;
 
     /// <summary>Gives each of these keys a worker, and ends all others. Returns the time of the next step.</summary>
-    public AwakeTime Step(IReadOnlySet<string> keys, long number)
+    /// <param name="mayBegin">Whether a worker may begin now (R22.16).</param>
+    public AwakeTime Step(IReadOnlySet<string> keys, long number, bool mayBegin)
     {
         foreach (
             var (key, worker) in _workers.Where(one => !keys.Contains(one.Key) || one.Value.Number != number)
@@ -106,7 +107,9 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
             _workers[key] = new Worker(key, number) { IdleSince = Now };
         }
 
-        var dueAt = _workers.Values.Select(Advance).Aggregate(AwakeTime.Never, AwakeTime.Min);
+        var dueAt = _workers
+            .Values.Select(worker => Advance(worker, mayBegin))
+            .Aggregate(AwakeTime.Never, AwakeTime.Min);
         Stuck =
         [
             .. _workers.Values.Where(IsStuck).Select(one => new KeyNote(one.Key, KeyNote.Stuck, 0, null)),
@@ -122,11 +125,12 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     }
 
     /// <summary>Begins a run if it is time. Returns when the worker must be looked at again.</summary>
-    private AwakeTime Advance(Worker worker)
+    private AwakeTime Advance(Worker worker, bool mayBegin)
     {
         var startAt = AwakeTime.Max(worker.StartAt, worker.IdleSince + _restTime.Ticks);
+        var isDue = worker is { Run: null, HasReturned: false } && Now >= startAt;
 
-        if (worker is { Run: null, HasReturned: false } && Now >= startAt && lease.TryBeginRun(worker.Number))
+        if (isDue && mayBegin && lease.TryBeginRun(worker.Number))
         {
             Begin(worker);
         }
@@ -169,6 +173,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         var run = new Run(occasion, Now);
         worker.Run = run;
         _runs = _runs.Add(run);
+        UnansweredSeeds.Of(world.Effects.Member).WarnAtBegin(world.Effects.View, world.Setup.Name);
         WorkerLog.Begins(world.Logger, world.Setup.Name, KeyList.TextOf(worker.Key), worker.Number);
         world.Effects.Member.TestHost?.HoldClock(run);
         world.Effects.BeginWork(() => RunAsync(run), fault => Ended(worker, run, fault));

@@ -9,6 +9,7 @@ internal sealed class KeyGroup
     private static readonly TimeSpan ShortestRest = TimeSpan.FromSeconds(1);
 
     private readonly WorkerWorld _world;
+    private readonly CrashGuard _crashes;
     private long? _number;
     private AwakeTime _since;
     private Stage _stage;
@@ -23,6 +24,7 @@ internal sealed class KeyGroup
     {
         _world = world;
         Lease = lease;
+        _crashes = new CrashGuard(world.Effects, lease, isScheduled: false, WarnOfCrashes);
         Workers = new GroupWorkers(world, lease, () => changed(this));
         lease.Changed += status =>
         {
@@ -68,6 +70,7 @@ internal sealed class KeyGroup
         if (competes != _isCompeting)
         {
             _isCompeting = competes;
+            _crashes.Close();
             (competes ? Lease.AddJob : (Action)Lease.RemoveJob)();
             DueAt = default;
         }
@@ -83,6 +86,7 @@ internal sealed class KeyGroup
             var settleTime = _world.Setup.Options.SettleTime;
             (_stage, _target, _since) = (Stage.Leaving, member, _world.Effects.AwakeNow);
             DueAt = default;
+            _crashes.Close();
             Workers.Rest(settleTime > ShortestRest ? settleTime : ShortestRest);
         }
 
@@ -101,6 +105,8 @@ internal sealed class KeyGroup
             _target = number is null ? _target : null;
         }
 
+        // A crash is counted before the group is placed, because only this member knows how long it has waited for the lease.
+        var untilRetry = _number is { } own && Keys.Count > 0 ? _crashes.WaitAs(own) : null;
         var waited = TimeSpan.FromTicks(now - _since);
         var wait = _number is not null && _stage == Stage.Placing ? Place(place, waited) : null;
 
@@ -110,9 +116,32 @@ internal sealed class KeyGroup
             Workers.Resume();
         }
 
-        var dueAt = Workers.Step(IsHeld ? Keys : FrozenSet<string>.Empty, _number ?? 0);
+        var mayBegin = untilRetry is null && TryOpenRecord();
+        var dueAt = Workers.Step(IsHeld ? Keys : FrozenSet<string>.Empty, _number ?? 0, mayBegin);
+        wait ??= untilRetry ?? _crashes.Step();
         DueAt = AwakeTime.Min(dueAt, now + wait?.Ticks ?? AwakeTime.Never);
     }
+
+    /// <summary>R22.16: the record of crashes is open only while the group works here, so an empty group and a move report no crash.</summary>
+    private bool TryOpenRecord()
+    {
+        if (IsHere && Keys.Count > 0)
+        {
+            return _crashes.TryOpen(_number!.Value);
+        }
+
+        _crashes.Close();
+        return _stage == Stage.Leaving;
+    }
+
+    private void WarnOfCrashes(int count, TimeSpan wait) =>
+        WorkerLog.KeepCrashing(
+            _world.Logger,
+            count,
+            _world.Setup.Name,
+            KeyList.Describe(Keys),
+            wait.TotalSeconds
+        );
 
     /// <summary>Returns null if the group stays here, and otherwise the time until the next step.</summary>
     private TimeSpan? Place(Func<KeyGroup, NodeIdentity?> place, TimeSpan waited)

@@ -92,4 +92,12 @@ internal sealed class KeyList
         Digest += KeyHash.Of(MemoryMarshal.AsBytes(key.AsSpan())).Value;
         return null;
     }
+
+    /// <summary>The first of these keys, and the number of the others, for a log entry.</summary>
+    public static string Describe(IReadOnlyCollection<string> keys)
+    {
+        const int MaxNamed = 20;
+        var named = string.Join(", ", keys.Order(StringComparer.Ordinal).Take(MaxNamed).Select(TextOf));
+        return keys.Count > MaxNamed ? $"{named} and {keys.Count - MaxNamed} more" : named;
+    }
 }

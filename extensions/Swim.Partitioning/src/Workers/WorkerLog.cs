@@ -99,4 +99,17 @@ internal static partial class WorkerLog
         "The worker {Worker} for {Key} has failed {Failures} times in a row at this member, so another member takes it over. Further workers may follow"
     )]
     public static partial void HandsOver(ILogger logger, string worker, string key, int failures);
+
+    [LoggerMessage(
+        56,
+        LogLevel.Warning,
+        "{Count} instances in a row have crashed or were lost while they ran the workers {Worker} for {Keys}, so their next attempt waits for {Seconds:0} s. Check whether a key with the highest count ends its process, for example by using too much memory"
+    )]
+    public static partial void KeepCrashing(
+        ILogger logger,
+        int count,
+        string worker,
+        string keys,
+        double seconds
+    );
 }

@@ -9,8 +9,6 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class WorkerRunner : LeasedExtension
 {
-    private const int MaxNamedKeys = 20;
-
     private readonly WorkerWorld _world;
     private readonly KeyReader _reader;
     private readonly WorkerHints _hints;
@@ -68,6 +66,8 @@ internal sealed class WorkerRunner : LeasedExtension
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
+        UnansweredSeeds.Of(Member).Observe(View);
+
         if (!_isOpen && Stage == StopStage.NotStopping)
         {
             _isOpen = true;
@@ -124,16 +124,11 @@ internal sealed class WorkerRunner : LeasedExtension
     /// <summary>R22.7: the leases of these workers are not released, but they end with the member.</summary>
     public override void RanOutOfTime()
     {
-        var keys = _groups
-            .SelectMany(group => group.Workers.RunningKeys)
-            .Order(StringComparer.Ordinal)
-            .ToList();
+        var keys = _groups.SelectMany(group => group.Workers.RunningKeys).ToList();
 
         if (keys.Count > 0)
         {
-            var named = string.Join(", ", keys.Take(MaxNamedKeys).Select(KeyList.TextOf));
-            var more = keys.Count > MaxNamedKeys ? $" and {keys.Count - MaxNamedKeys} more" : "";
-            WorkerLog.OutliveMember(_world.Logger, keys.Count, _world.Setup.Name, named + more);
+            WorkerLog.OutliveMember(_world.Logger, keys.Count, _world.Setup.Name, KeyList.Describe(keys));
         }
     }
 

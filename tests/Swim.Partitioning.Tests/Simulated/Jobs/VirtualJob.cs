@@ -39,6 +39,9 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     /// <summary>The machines at which every run throws.</summary>
     public int[] FailingAt { get; set; } = [];
 
+    /// <summary>If it is set, it is told of each run, and may kill its process.</summary>
+    public FatalWork? Fatal { get; set; }
+
     /// <summary>How much faster than true time the monotonic clock of a machine runs, such as 0.01.</summary>
     public Func<int, double> Drift { get; set; } = _ => 0;
     public TestLog Log { get; } = new();
@@ -157,6 +160,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             var ended = new TaskCompletionSource();
             Active = run;
             Job.History.Add(run);
+            Job.Fatal?.Attempt(_process, () => run is { EndedAt: null, CancelledAt: null });
             var fails = Job.Failing.Contains(Job.History.Count) || Job.FailingAt.Contains(_machine.Number);
             EndAfter(
                 Job.RunSeconds,

@@ -63,6 +63,18 @@ internal sealed class JobWorkload : Workload
     public override void Finish()
     {
         Work();
+        FatalWork.PlayAfterFaults(Run, Random, Poison);
         new JobHistory(Run).Check(Job.History);
+    }
+
+    private void Poison(FatalWork fatal)
+    {
+        Job.Fatal = fatal;
+        Job.RunSeconds = Math.Max(Job.RunSeconds, 2 * fatal.Seconds);
+
+        if (!_isScheduled && Job.Runners is [{ Process.Job.Active: { } run }])
+        {
+            fatal.Attempt(run.Process, () => run.CancelledAt is null);
+        }
     }
 }

@@ -24,6 +24,7 @@ internal sealed class VirtualWorkers(VirtualCluster cluster, int keys)
     private readonly Dictionary<string, WorkerRun> _latest = [];
     private readonly List<WorkerRun> _running = [];
     private readonly Dictionary<VirtualMachine, WorkerRunner> _runners = [];
+    private readonly Dictionary<string, FatalWork> _fatal = [];
 
     public SwimKeyedWorkerOptions Options { get; } = new() { Name = "sync" };
     public List<string> Keys { get; } = [.. Enumerable.Range(0, keys).Select(number => $"tenant-{number}")];
@@ -89,6 +90,18 @@ internal sealed class VirtualWorkers(VirtualCluster cluster, int keys)
         process.Killed += () => _running.FindAll(run => run.Process == process).ForEach(NoteEnd);
     }
 
+    /// <summary>Makes the worker of a key kill its process, beginning with the run under way.</summary>
+    public void Poison(string key, FatalWork fatal)
+    {
+        _fatal[key] = fatal;
+        _running.ForEach(Attempt);
+    }
+
+    private void Attempt(WorkerRun run) =>
+        _fatal
+            .GetValueOrDefault(run.Occasion.Key)
+            ?.Attempt(run.Process, () => run is { EndedAt: null, CancelledAt: null });
+
     private void NoteEnd(WorkerRun run)
     {
         run.EndedAt ??= cluster.Seconds;
@@ -119,6 +132,7 @@ internal sealed class VirtualWorkers(VirtualCluster cluster, int keys)
         _latest[run.Occasion.Key] = run;
         _running.Add(run);
         History.Add(run);
+        Attempt(run);
         run.End = fault => run.Process.Scheduler.Post(() => End(fault));
         stop.Register(Cancelled);
         return ended.Task;

@@ -58,6 +58,7 @@ internal sealed class WorkerWorkload : Workload
     public override void Finish()
     {
         Work();
+        FatalWork.PlayAfterFaults(Run, Random, fatal => _workers.Poison(Random.Draw(_workers.Keys), fatal));
 
         foreach (var (earlier, later) in _conflicts)
         {

@@ -128,7 +128,8 @@ internal sealed class JobTurns
         var untilIgnored = _runs.Active?.WatchCancellation(view.Elapsed);
         var untilMove = IsHolder ? _spread?.UntilNextLook(view) : null;
         var untilWrite = _runs.Write(view.Elapsed, _isStopping);
-        return new[] { wait, untilOverdue, untilIgnored, untilMove, untilWrite }.Min();
+        var untilReset = _effects.Crashes?.Step();
+        return new[] { wait, untilOverdue, untilIgnored, untilMove, untilWrite, untilReset }.Min();
     }
 
     /// <summary>No run begins any more. One more step, after the last run has ended, tells the others of it.</summary>
@@ -211,7 +212,10 @@ internal sealed class JobTurns
             return null;
         }
 
-        if (UsesLease && _spread?.Move(view, number, isAskedFor: _requests.Count > 0) is { } untilMoved)
+        // A lease that moved with an open record would count as a crash.
+        var mayMove = UsesLease && _effects.Crashes?.IsOpening != true;
+
+        if (mayMove && _spread?.Move(view, number, isAskedFor: _requests.Count > 0) is { } untilMoved)
         {
             return untilMoved;
         }

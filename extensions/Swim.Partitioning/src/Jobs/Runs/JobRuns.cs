@@ -3,16 +3,6 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>How far a job is while this member holds it.</summary>
-internal enum JobPhase
-{
-    Waiting,
-    InTurn,
-    Running,
-    Cancelled,
-    Done,
-}
-
 /// <summary>Begins the runs of a job while this member holds it, deals with their ends, and tells the others of them.</summary>
 internal sealed class JobRuns
 {
@@ -87,6 +77,8 @@ internal sealed class JobRuns
 
     private Lease? Lease => _election.Lease;
 
+    private CrashGuard? Crashes => Lease is null ? null : _effects.Crashes;
+
     /// <summary>Takes what the others have told of their runs. Every member does this in each step, whether it holds the job or not.</summary>
     public void Read(JobView view)
     {
@@ -114,6 +106,7 @@ internal sealed class JobRuns
             _effects.Cancel();
         }
 
+        _effects.Crashes?.Close();
         WithdrawAnnouncement();
         Phase = Phase is JobPhase.Running or JobPhase.Cancelled ? JobPhase.Cancelled : JobPhase.Waiting;
         SettledAt = null;
@@ -145,6 +138,7 @@ internal sealed class JobRuns
         var wasCancelled = Phase == JobPhase.Cancelled;
         var (record, failure) = run.End(end.Fault, wasCancelled, elapsed);
         Active = null;
+        Crashes?.Close(hasSucceeded: record.Outcome == JobOutcome.Succeeded);
         _wasOverdue = run.IsOverdue;
         _history.Add(record);
         _effects.Count(record);
@@ -293,8 +287,14 @@ internal sealed class JobRuns
                 Attempt = OwnFailures + 1,
                 HolderNumber = number,
             };
-            TryBegin(view, occasion, JobPhase.Done);
-            return null;
+            var untilRetry = Crashes?.WaitAs(number);
+
+            if (untilRetry is null)
+            {
+                TryBegin(view, occasion, JobPhase.Done);
+            }
+
+            return untilRetry;
         }
 
         Phase = JobPhase.InTurn;
@@ -311,6 +311,11 @@ internal sealed class JobRuns
             if (due is null)
             {
                 return isInDoubt && !(wait < DoubtPeriod) ? DoubtPeriod : wait;
+            }
+
+            if (Crashes?.WaitAs(number) is { } untilRetry)
+            {
+                return untilRetry;
             }
 
             _announced = (due, number);
@@ -332,7 +337,7 @@ internal sealed class JobRuns
             HolderNumber = number,
         };
 
-        if (Lease?.IsReported != false && TryBegin(view, occasion, JobPhase.InTurn) is { } run)
+        if (TryBegin(view, occasion, JobPhase.InTurn) is { } run)
         {
             _announced = null;
             run.Planned = planned;
@@ -343,30 +348,28 @@ internal sealed class JobRuns
     public void BeginRequested(JobView view, long number, List<Action<RunNowReply>> requests)
     {
         var after = _schedule is null ? JobPhase.Done : Phase;
+        var occasion = new JobRun
+        {
+            Name = _job.Name,
+            IsRequested = true,
+            HolderNumber = number,
+        };
 
-        if (
-            TryBegin(
-                view,
-                new JobRun
-                {
-                    Name = _job.Name,
-                    IsRequested = true,
-                    HolderNumber = number,
-                },
-                after
-            ) is
-            { } run
-        )
+        if (TryBegin(view, occasion, after) is { } run)
         {
             run.Requests = [.. requests];
             requests.Clear();
         }
     }
 
-    /// <summary>Returns null if the lease has just ended.</summary>
+    /// <summary>Returns null if a quorum does not know of the run yet, or the lease has just ended.</summary>
     private ActiveRun? TryBegin(JobView view, JobRun occasion, JobPhase after)
     {
-        if (Lease?.TryBeginRun(occasion.HolderNumber) == false)
+        // No successor repeats an extra run of a scheduled job, so its crash need not be counted.
+        var isExtra = occasion.IsRequested && _schedule is not null;
+        var number = occasion.HolderNumber;
+
+        if ((!isExtra && Crashes?.TryOpen(number) == false) || Lease?.TryBeginRun(number) == false)
         {
             return null;
         }

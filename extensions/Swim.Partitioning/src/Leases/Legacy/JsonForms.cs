@@ -66,7 +66,11 @@ internal static class JsonForms
                 : null,
             news.Left,
             news.Ended,
-            (JobProgress?)news.Progress?.Value,
+            // A member without an exchange would refuse the whole message for a report without a run.
+            news.Progress?.Value
+                is JobProgress { Run: not null } progress
+                ? progress
+                : null,
             news.IsStopping
         );
 

@@ -1,0 +1,38 @@
+namespace Swim.Partitioning;
+
+/// <summary>R22.16: how long the work of one lease waits after its crashes.</summary>
+internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled)
+{
+    /// <summary>A single crash usually has another cause, so the first repetition does not wait.</summary>
+    public const int FirstDelayedCount = 2;
+
+    private static readonly TimeSpan ShortestUnit = TimeSpan.FromSeconds(1);
+
+    // Kubernetes delays the restart of a container by up to five minutes, and forgets its crashes after ten.
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
+
+    /// <summary>The time that doubles.</summary>
+    public TimeSpan Unit { get; } = TimeSpan.FromTicks(Math.Max(lease.Times.SettleTime, ShortestUnit.Ticks));
+
+    public TimeSpan After(int crashes)
+    {
+        if (crashes < FirstDelayedCount)
+        {
+            return TimeSpan.Zero;
+        }
+
+        var doubled = Math.Min(Unit.TotalSeconds * Math.Pow(2, crashes - 1), LongestWait.TotalSeconds);
+        return TimeSpan.FromSeconds(doubled * (1 + JitterOf(crashes)));
+    }
+
+    /// <summary>
+    /// Work that has crashed together must begin at different times, or each further crash would count for all of it. Scheduled runs come
+    /// first, because a healthy run ends, and then shares no later crash.
+    /// </summary>
+    private double JitterOf(int crashes)
+    {
+        var hash = Convert.ToUInt64(JobIdentity.HashOf($"{lease.Id.Name}/{crashes}"), 16);
+        var share = hash / (double)ulong.MaxValue;
+        return isScheduled ? share / 8 : (1 + (3 * share)) / 8;
+    }
+}
