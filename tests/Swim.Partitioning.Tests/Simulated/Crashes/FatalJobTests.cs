@@ -45,6 +45,25 @@ public sealed class FatalJobTests : LeasedCluster
         }
     }
 
+    [Theory]
+    [InlineData(false, 10)]
+    [InlineData(true, 11)]
+    public void A_holder_that_is_a_quorum_by_itself_gives_the_other_voter_a_second(
+        bool isSilent,
+        double pause
+    )
+    {
+        Form(3);
+        (Job.RunSeconds, Job.Failing) = (5, [2]);
+        Job.Runners[0].Crash();
+        UntilRun(2, atMost: 7);
+        Cluster.Run(14);
+        Cluster.Running.Except(Job.Holders).Single().IsUnplugged = isSilent;
+        UntilRun(3, atMost: 3);
+
+        Assert.Equal(pause, Job.History[2].BeganAt - Job.History[1].EndedAt!.Value, tolerance: 0.2);
+    }
+
     [Fact]
     public void A_graceful_stop_never_counts()
     {
