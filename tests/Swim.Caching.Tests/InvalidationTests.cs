@@ -48,6 +48,11 @@ public sealed class InvalidationTests
         await handler.ExpectAsync(Cleared);
         await cluster.WaitUntilFormedAsync(Deadline.Token);
 
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(3), Deadline.Token);
+        await Of<int>(first).Others.PublishAsync("slow", Deadline.Token);
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(1), Deadline.Token);
+        Assert.True(handler.SlowCall?.IsCompleted, "The clock has not waited for the handler.");
+
         cluster.Split([first.Services]);
         await Of<int>(first).Others.PublishAsync("lost", Deadline.Token);
         handler.Hangs = true;
@@ -125,12 +130,19 @@ public sealed class InvalidationTests
 
         public ISwimInvalidationPublisher<Handler<T>> Others => others;
 
+        public Task? SlowCall { get; private set; }
+
         public bool Hangs { get; set; }
 
         public TaskCompletionSource Cancelled { get; } = new();
 
         public Task InvalidateAsync(string text, CancellationToken cancellationToken)
         {
+            if (text == "slow")
+            {
+                return SlowCall = Task.Delay(100, cancellationToken);
+            }
+
             var call = Hangs ? Cancelled.Task : Task.CompletedTask;
             cancellationToken.Register(() => Cancelled.TrySetResult());
             _calls.Writer.TryWrite(text);

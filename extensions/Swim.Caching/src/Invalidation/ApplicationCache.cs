@@ -90,6 +90,7 @@ internal sealed class ApplicationCache : ILocalCache
 
         (_running, _next) = (batch, null);
         _unendedBatches++;
+        Driver.Member.TestHost?.HoldClock(batch);
         Driver.Begin(() => batch.RunAsync(_handler), failure => Ended(batch, failure));
     }
 
@@ -97,6 +98,7 @@ internal sealed class ApplicationCache : ILocalCache
     private void Ended(HandlerBatch batch, Exception? failure)
     {
         _unendedBatches--;
+        Driver.Member.TestHost?.ReleaseClock(batch);
 
         if (batch != _running)
         {
