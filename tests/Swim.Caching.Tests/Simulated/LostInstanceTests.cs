@@ -111,4 +111,18 @@ public sealed class LostInstanceTests : CacheTest
 
     /// <summary>A lost machine refuses no connection, so it looks like a partition.</summary>
     private void Lose(params VirtualCache[] lost) => Cluster.Split([.. lost.Select(cache => cache.Machine)]);
+
+    [Fact]
+    public void R21_3_Instances_that_have_left_during_a_partition_do_not_outnumber_the_others_for_good()
+    {
+        var caches = Form(5);
+        Cluster.Split(caches[0].Machine);
+        Cluster.Run(30);
+        Array.ForEach(caches[2..], one => one.Stop());
+        Cluster.Run(5);
+        Cluster.Network.Heal();
+        Cluster.Run(Options.MaxPartitionTime.TotalSeconds);
+
+        Assert.True(caches[0].Backplane.Report().IsTrusted);
+    }
 }

@@ -12,34 +12,29 @@ internal sealed class InstanceWaits(
     ILogger logger
 )
 {
-    // Each wait calls each instance. The messenger refuses calls beyond twice this number, and their waits would last for MaxStaleTime.
+    // The messenger refuses calls beyond twice this number, and their waits would last for MaxStaleTime.
     private const int MaxCalls = 2048;
 
     private readonly ProcessEnds _ends = ProcessEnds.Of(effects.Member);
     private readonly HashSet<InstanceWait> _waits = [];
 
+    // The waits that have made no calls yet. They all share the next calls, which follow all their removals.
+    private readonly HashSet<InstanceWait> _unasked = [];
+
     // When each instance was lost that may still be running. It may only be paused, and trusts its memory for MaxStaleTime.
     private readonly Dictionary<NodeIdentity, long> _lostAt = [];
     private long _quietUntil;
-
-    // Beyond MaxCalls, further callers share this wait. It makes its calls when another wait ends, or at the next step.
-    private InstanceWait? _shared;
+    private int _calls;
 
     // A forward jump of the time of day need not be a sleep, so it must not shorten a wait for the clocks of others.
     private long Now => effects.Now.Ticks;
 
     public Task<bool> BeginAsync()
     {
-        var wait = _shared ?? new InstanceWait();
-        wait.Deadline = Now + options.MaxStaleTime.Ticks;
+        var wait = new InstanceWait(Now + options.MaxStaleTime.Ticks);
         _waits.Add(wait);
-        _shared = (_waits.Count - 1) * (instances.Snapshot.Members.Count + 1) > MaxCalls ? wait : null;
-
-        if (_shared is null)
-        {
-            Check(wait);
-        }
-
+        _unasked.Add(wait);
+        Check(wait);
         return wait.Ended.Task;
     }
 
@@ -48,8 +43,6 @@ internal sealed class InstanceWaits(
 
     public void CheckAll()
     {
-        _shared = null;
-
         foreach (var (instance, at) in _lostAt)
         {
             if (Now - at >= options.MaxStaleTime.Ticks || HasEnded(instance))
@@ -71,9 +64,10 @@ internal sealed class InstanceWaits(
 
     private void Check(InstanceWait wait)
     {
-        if (wait.Open is null && sender.IsReady)
+        if (_unasked.Count > 0 && sender.IsReady && _calls < MaxCalls)
         {
-            Ask(wait);
+            Ask([.. _unasked]);
+            _unasked.Clear();
         }
 
         if (wait.Open is { Count: 0 } && _lostAt.Keys.All(wait.Asked.Contains))
@@ -87,14 +81,15 @@ internal sealed class InstanceWaits(
         }
     }
 
-    private void Ask(InstanceWait wait)
+    private void Ask(List<InstanceWait> waits)
     {
         // The call to this instance itself follows any mark in its queue, for an instance that is no longer among the others.
         var others = instances.HasChannels
             ? [.. instances.Others, instances.Snapshot.Identity]
             : instances.Others;
-        wait.Asked = others;
-        wait.Open = [.. others];
+        HashSet<NodeIdentity> open = [.. others];
+        waits.ForEach(wait => (wait.Asked, wait.Open) = (others, open));
+        _calls += others.Count;
 
         foreach (var other in others)
         {
@@ -108,6 +103,8 @@ internal sealed class InstanceWaits(
 
         void Answered(NodeIdentity other, CallEnd end)
         {
+            _calls--;
+
             // An instance that has stopped serves nothing any more.
             var hasStopped =
                 end.Failure is SwimMessageException { Error: MessageError.NoReceiver }
@@ -115,9 +112,9 @@ internal sealed class InstanceWaits(
                     end.Failure is SwimMessageException { HasReceiverEnded: true } && _ends.BelievesEnd(other)
                 );
 
-            if ((end.Reply is not null || hasStopped) && wait.Open.Remove(other))
+            if ((end.Reply is not null || hasStopped) && open.Remove(other))
             {
-                Check(wait);
+                waits.ForEach(Check);
             }
         }
     }
@@ -145,8 +142,6 @@ internal sealed class InstanceWaits(
 
     public void EndAll()
     {
-        _shared = null;
-
         foreach (var wait in _waits.ToList())
         {
             End(wait, isConfirmed: false);
@@ -156,18 +151,13 @@ internal sealed class InstanceWaits(
     private void End(InstanceWait wait, bool isConfirmed)
     {
         _waits.Remove(wait);
+        _unasked.Remove(wait);
         Pool.Complete(wait.Ended, isConfirmed);
-
-        if (_shared is { } shared)
-        {
-            _shared = null;
-            Check(shared);
-        }
     }
 
-    private sealed class InstanceWait
+    private sealed class InstanceWait(long deadline)
     {
-        public long Deadline { get; set; }
+        public long Deadline => deadline;
 
         public List<NodeIdentity> Asked { get; set; } = [];
 

@@ -121,7 +121,12 @@ internal sealed class Absences(
         if (_absent.Count > 0)
         {
             _runningAt = cover.IsAnyRunning ? Now : _runningAt;
-            var isMinority = present() < _absent.Values.Count(absence => !absence.HasLeft);
+
+            // An instance can leave during its absence. It never comes back then, so it must not keep this side waiting for good.
+            var mayReturn = _absent.Count(one =>
+                !one.Value.HasLeft && snapshot.StandingOf(one.Key) != Standing.Left
+            );
+            var isMinority = present() < mayReturn;
 
             foreach (var (instance, absence) in _absent)
             {
