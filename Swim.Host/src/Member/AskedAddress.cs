@@ -6,8 +6,12 @@ internal sealed class AskedAddress(NodeIdentity address)
     // A balancer with one further instance returns so many requests in a row once in a million times.
     private const int ReturnsOfOwnAddress = 20;
 
+    // After so many lost datagrams in a row, UDP is more likely blocked than sent to dead instances.
+    private const int LossesOfBlock = 10;
+
     private readonly HashSet<PacketChannel> _unanswered = [];
     private int _returnsInRow;
+    private int _lossesInRow;
 
     public NodeIdentity Address => address;
 
@@ -32,6 +36,7 @@ internal sealed class AskedAddress(NodeIdentity address)
         if (!_unanswered.Add(channel) && channel == Channel)
         {
             _returnsInRow = 0;
+            _lossesInRow++;
         }
     }
 
@@ -45,7 +50,8 @@ internal sealed class AskedAddress(NodeIdentity address)
 
         IsBalancer |= Reached?.HasSameAddress(member) == false;
         Reached = NodeIdentity.Unknown(member.EndPoint);
-        Channel = channel == PacketChannel.Datagram ? channel : Channel;
+        Channel = channel == PacketChannel.Datagram || _lossesInRow >= LossesOfBlock ? channel : Channel;
+        _lossesInRow = channel == Channel ? 0 : _lossesInRow;
         _returnsInRow = isSelf ? _returnsInRow + (channel == Channel ? 1 : 0) : 0;
         return true;
     }

@@ -165,7 +165,7 @@ internal sealed class MembershipWorkload : Workload
         )!;
         Cluster.Within(
             TimeLeft,
-            () => Agree(Weights) && Agree(Shops) && Agree(State),
+            () => Agree(Weights) && Agree(Shops) && Agree(State) && Agree(one => one.Keys.Ring.Id),
             "The members disagree"
         );
         Assert.Equal(all.Count, _services[all[0].Process].Find("shop").Members.Count);
@@ -179,14 +179,18 @@ internal sealed class MembershipWorkload : Workload
         Cluster.Within(TimeLeft, () => Fleet.IsWhole, "The instances do not form one cluster");
         Cluster.Within(
             20,
-            () =>
-                all.TrueForAll(one =>
-                    one.MembersLines is { } lines
-                    && MembersFile.Parse(lines).Members.Count
-                        == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)
-                ),
+            () => all.TrueForAll(one => one.MembersLines is { } lines && IsCurrent(MembersFile.Parse(lines))),
             "A members file is out of date"
         );
+
+        // A member that is alone keeps those that it has lost, because it may only lack its network.
+        bool IsCurrent(MembersFile file) =>
+            all.Count > 1
+                ? file.Members.Count == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)
+                : file.Members.All(address =>
+                    all[0].Member.Snapshot.TryGetMember(NodeIdentity.Unknown(address), out var known)
+                    && known is { IsActive: false, HasLeft: false }
+                );
 
         bool Agree<T>(Func<VirtualMachine, T> view) => all.Select(view).Distinct().Count() == 1;
     }

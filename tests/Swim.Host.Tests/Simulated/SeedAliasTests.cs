@@ -245,6 +245,17 @@ public sealed class SeedAliasTests
         _cluster.Within(8, () => _cluster.IsWhole);
     }
 
+    [Fact]
+    public void R16_13_The_only_instance_still_recognizes_itself_when_its_balancer_ceases_to_forward_UDP()
+    {
+        var first = AddBalanced().Start();
+        _cluster.Run(35);
+        _cluster.Balancer.Only = PacketChannel.Stream;
+        _cluster.Run(150);
+
+        Assert.Null(first.Hint(SwimHintKind.NoAnswer));
+    }
+
     private static SeedAddress SeedAt(IPEndPoint address) => SeedAddress.Parse($"{address}");
 
     private void Prepare(bool hasKey, PacketChannel? only = null)

@@ -29,15 +29,7 @@ internal sealed class VacantSeeds : Feature
     private bool IsChecking => _member.Clock.Now < _checksUntil;
 
     /// <summary>A seed that has sent anything runs, even if it refuses this member. But one that has left only finishes its requests.</summary>
-    private bool IsAnySeedRunning =>
-        _heard
-            .Where(seed => _seeds?.Contains(seed) != false || !_member.Aliases.ReachesOnlySelf(seed))
-            .Any(seed =>
-                !(
-                    _member.Snapshot.TryGetMember(_member.Aliases.Resolve(seed), out var known)
-                    && known.HasLeft
-                )
-            );
+    private bool IsAnySeedRunning => _heard.Any(seed => !IsDroppedAsOwn(seed) && !HasLeft(seed));
 
     public override void Noticed(Finding finding)
     {
@@ -119,4 +111,10 @@ internal sealed class VacantSeeds : Feature
             }
         }
     }
+
+    private bool IsDroppedAsOwn(NodeIdentity seed) =>
+        _member.Aliases.ReachesOnlySelf(seed) && _seeds?.Contains(seed) == false;
+
+    private bool HasLeft(NodeIdentity seed) =>
+        _member.Snapshot.TryGetMember(_member.Aliases.Resolve(seed), out var known) && known.HasLeft;
 }
