@@ -37,7 +37,7 @@ Report(receivers, count, isOpen) ==
 
 TakeOver(m) ==
     /\ stage = "vacant" /\ holder' = m /\ stage' = "waiting"
-    /\ Report({m}, Latest.count + (IF Latest.isOpen THEN 1 ELSE 0), FALSE)
+    /\ Report({m}, (Latest).count + (IF (Latest).isOpen THEN 1 ELSE 0), FALSE)
     /\ UNCHANGED <<up, crashes>>
 
 Open ==
