@@ -27,7 +27,7 @@ internal sealed class AskedAddress(NodeIdentity address)
     /// <summary>Whether all recent requests have come back to this member.</summary>
     public bool ReachesOnlySelf => _returnsInRow >= ReturnsOfOwnAddress;
 
-    /// <summary>Whether further requests may show that.</summary>
+    /// <summary>Whether the latest requests came back to this member, but too few to call the address its own.</summary>
     public bool MayReachOnlySelf => _returnsInRow is > 0 and < ReturnsOfOwnAddress;
 
     /// <summary>A request that is still unanswered may have gone to an instance behind a partition.</summary>

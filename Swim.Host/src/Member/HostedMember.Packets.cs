@@ -250,7 +250,7 @@ internal sealed partial class HostedMember : IGuardedMember
         }
     }
 
-    private static PacketChannel ChannelOf(StreamConnection? connection) =>
+    public static PacketChannel ChannelOf(StreamConnection? connection) =>
         connection is null ? PacketChannel.Datagram : PacketChannel.Stream;
 
     private bool IsIntercepted(PacketHeader<NodeIdentity> announce, StreamConnection? connection) =>
@@ -354,6 +354,6 @@ internal sealed partial class HostedMember : IGuardedMember
         public void Deliver(SharedItem<NodeIdentity> item) => member.Deliver(item);
 
         private static bool IsAnnounce(ReadOnlySpan<byte> packet) =>
-            SigningCodec.HeaderOf(packet)?.Kind == MessageKind.Announce;
+            SigningCodec.AnnounceIn(packet) is not null;
     }
 }

@@ -23,7 +23,5 @@ internal sealed partial class HostedMember
     /// to a seed names no generation, and passes.
     /// </summary>
     private bool AsksRemovedMember(NodeIdentity destination, ReadOnlySpan<byte> packet) =>
-        _removed.Count > 0
-        && _removed.Contains(destination)
-        && SigningCodec.HeaderOf(packet)?.Kind == MessageKind.Announce;
+        _removed.Count > 0 && _removed.Contains(destination) && SigningCodec.AnnounceIn(packet) is not null;
 }

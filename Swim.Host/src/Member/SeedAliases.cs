@@ -149,7 +149,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
             return false;
         }
 
-        var channel = connection is null ? PacketChannel.Datagram : PacketChannel.Stream;
+        var channel = HostedMember.ChannelOf(connection);
         var isSelf = reached.HasSameAddress(member.Identity);
 
         if (connection is not null)

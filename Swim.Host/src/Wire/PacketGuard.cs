@@ -167,7 +167,7 @@ internal sealed partial class PacketGuard(
             : _streams.Is(number) ? _streams
             : null;
 
-        // Before it is decrypted, as a copy costs its sender nothing.
+        // A replayed packet is refused before it is decrypted, because a copy costs its sender nothing.
         if (window?.IsNew(number.Number) == false || own?.SentLately(number) == false)
         {
             return SwimError.Replayed;

@@ -74,7 +74,7 @@ internal sealed class Loads(Backplane backplane)
     public Load? EndedAround(string key, long timestamp) =>
         EndedInPlaceOf(key).FirstOrDefault(load => load.Covers(key, timestamp));
 
-    /// <summary>The same load, but only if the caller's flow has made it.</summary>
+    /// <summary>The last load of the caller's asynchronous flow, if it loaded this key and was under way at this time.</summary>
     public Load? EndedInThisFlow(string key, long timestamp) =>
         _lastOfFlow.Value is { } load && load.Covers(key, timestamp) ? load : null;
 

@@ -64,7 +64,7 @@ internal sealed class OwnCacheWithSwim(IHost host, int instances) : ICacheInstan
     }
 }
 
-/// <summary>The same cache with Redis's pub/sub. Instance 0 owns the server, and a publish does not wait for its reply.</summary>
+/// <summary>An application's own cache that Redis's pub/sub invalidates. Instance 0 owns the server, and a publish does not wait for its reply.</summary>
 internal sealed class OwnCacheWithRedis(RedisServer? server, string address, ConnectionMultiplexer redis)
     : ICacheInstance
 {

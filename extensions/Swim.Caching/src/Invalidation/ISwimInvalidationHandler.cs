@@ -4,7 +4,7 @@ namespace Swim.Caching;
 /// Drops entries of an application's own cache when another instance has changed their source.
 /// </summary>
 /// <remarks>
-/// The methods run on the thread pool, one call at a time. If a call throws, or has not ended shortly before
+/// The methods run on the thread pool and must be thread-safe. If a call throws, or has not ended shortly before
 /// <see cref="ClusterCacheOptions.MaxStaleTime"/> is over, <see cref="ClearAsync"/> is called without waiting
 /// for it. Neither method may publish, because the instances would answer each other without end.
 /// </remarks>
