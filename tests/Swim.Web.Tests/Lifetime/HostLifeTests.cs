@@ -74,13 +74,17 @@ public sealed class HostLifeTests
             () => "it knows the features of the other"
         );
 
+        // An offer names a second lease only after a pause. An instance that has not heard a holder waits for its settle time.
+        await staying.Log.SaysAsync("The job Work waits: it runs at");
+        await staying.Log.SaysAsync("The job lead waits: it runs at");
+
         var key = await ChangeAllAsync(ending);
         await Ends[end](ending).Within("it ends");
 
         await witness.SeesAllAsync(key);
         await Deadline.UntilAsync(
             () => staying.Runs.Count == 1 && staying.Leader.IsLeader,
-            () => "the other takes over"
+            () => $"the other takes over. {staying.Log}"
         );
         Assert.Equal([null, ConnectionState.Active], ending.Runs);
         Assert.Empty(ending.Complaints);
