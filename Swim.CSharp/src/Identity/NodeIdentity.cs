@@ -19,8 +19,9 @@ namespace Swim;
 [JsonConverter(typeof(SwimValueJsonConverterFactory))]
 public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeIdentity>
 {
-    // The address as sixteen bytes, big-endian; IPv4 in its IPv6-mapped form.
-    private readonly UInt128 _address;
+    // The halves of AddressBits. With a UInt128 among the fields, ReadyToRun could compile no method that takes or returns an identity.
+    private readonly ulong _upper;
+    private readonly ulong _lower;
     private readonly ushort _port;
 
     private const uint MappedPrefix = 0xFFFF;
@@ -40,11 +41,12 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
 
         Span<byte> bytes = stackalloc byte[16];
         endPoint.Address.MapToIPv6().TryWriteBytes(bytes, out _);
-        _address = BinaryPrimitives.ReadUInt128BigEndian(bytes);
+        _upper = BinaryPrimitives.ReadUInt64BigEndian(bytes);
+        _lower = BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]);
         _port = (ushort)endPoint.Port;
         Generation = generation;
 
-        if (!IsReachable(_address, _port))
+        if (!IsReachable)
         {
             throw new ArgumentException(
                 $"The endpoint {endPoint} must have a concrete address and a port from 1 to 65535, or no member can send to it.",
@@ -53,9 +55,10 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
         }
     }
 
-    private NodeIdentity(UInt128 address, ushort port, ulong generation)
+    private NodeIdentity(ulong upper, ulong lower, ushort port, ulong generation)
     {
-        _address = address;
+        _upper = upper;
+        _lower = lower;
         _port = port;
         Generation = generation;
     }
@@ -90,7 +93,7 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
     public ulong Generation { get; }
 
     /// <summary>Whether the endpoint has an IPv4 address.</summary>
-    public bool IsIPv4 => (ulong)(_address >> 64) == 0 && (uint)(_address >> 32) == MappedPrefix;
+    public bool IsIPv4 => _upper == 0 && _lower >> 32 == MappedPrefix;
 
     /// <summary>The endpoint at which other members reach the member.</summary>
     public IPEndPoint EndPoint => new(Address, _port);
@@ -103,7 +106,8 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
         get
         {
             Span<byte> bytes = stackalloc byte[16];
-            BinaryPrimitives.WriteUInt128BigEndian(bytes, _address);
+            BinaryPrimitives.WriteUInt64BigEndian(bytes, _upper);
+            BinaryPrimitives.WriteUInt64BigEndian(bytes[8..], _lower);
             return new IPAddress(IsIPv4 ? bytes[12..] : bytes);
         }
     }
@@ -111,7 +115,7 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
     /// <summary>
     /// The IP address as a 128-bit big-endian number. An IPv4 address is in its IPv6-mapped form.
     /// </summary>
-    public UInt128 AddressBits => _address;
+    public UInt128 AddressBits => new(_upper, _lower);
 
     /// <summary>
     /// Creates an identity from raw values, for use in codecs. Returns false if no member can have that
@@ -123,37 +127,37 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
     /// <param name="identity">The identity.</param>
     public static bool TryCreate(UInt128 address, ushort port, ulong generation, out NodeIdentity identity)
     {
-        identity = new NodeIdentity(address, port, generation);
-        return IsReachable(address, port);
+        identity = new NodeIdentity((ulong)(address >> 64), (ulong)address, port, generation);
+        return identity.IsReachable;
     }
 
     internal static UInt128 MapIPv4(uint address) => new(0, ((ulong)MappedPrefix << 32) | address);
 
     // Neither "any" address, in either form, nor port 0.
-    private static bool IsReachable(UInt128 address, ushort port) =>
-        port != 0 && address != UInt128.Zero && address != MapIPv4(0);
+    private bool IsReachable => _port != 0 && (_upper != 0 || _lower is not (0 or (ulong)MappedPrefix << 32));
 
     /// <inheritdoc />
-    public bool HasSameAddress(NodeIdentity other) => _address == other._address && _port == other._port;
+    public bool HasSameAddress(NodeIdentity other) =>
+        _lower == other._lower && _upper == other._upper && _port == other._port;
 
     /// <inheritdoc />
     public int GetAddressHashCode()
     {
         // The same on every machine, unlike HashCode.
-        var bits = (ulong)(_address >> 64) ^ ((ulong)_address * 0x9E3779B97F4A7C15) ^ _port;
+        var bits = _upper ^ (_lower * 0x9E3779B97F4A7C15) ^ _port;
         return (int)(bits ^ (bits >> 32));
     }
 
     /// <inheritdoc />
     public bool TryRenew(out NodeIdentity renewed)
     {
-        renewed = new NodeIdentity(_address, _port, unchecked(Generation + 1));
+        renewed = new NodeIdentity(_upper, _lower, _port, unchecked(Generation + 1));
         return Generation != ulong.MaxValue;
     }
 
     /// <inheritdoc />
     public bool TryRenewAbove(NodeIdentity rival, out NodeIdentity renewed) =>
-        new NodeIdentity(_address, _port, Math.Max(Generation, rival.Generation)).TryRenew(out renewed);
+        new NodeIdentity(_upper, _lower, _port, Math.Max(Generation, rival.Generation)).TryRenew(out renewed);
 
     /// <inheritdoc />
     public bool WinsAddressConflict(NodeIdentity other) => Generation > other.Generation;
