@@ -62,6 +62,7 @@ internal sealed class Modes
             "ownership" => Ownership(),
             PresenceMode.Name => Presence(),
             "peers" => Peers(),
+            ScaleOutMode.Name => ScaleOut(),
             "signalr" => SignalRMode.RunAsync(_args[1..]),
             StateMode.Name => State(),
             StoresMode.Name => Stores(),
@@ -224,10 +225,18 @@ internal sealed class Modes
     {
         var folder = _options.Text(
             "--app",
-            $"a folder with {FootprintMode.ProgramName}.dll",
-            path => File.Exists($"{path}/{FootprintMode.ProgramName}.dll")
+            $"a folder with a build of {FootprintProgram.Name}",
+            path => File.Exists(FootprintProgram.PathIn(path))
         );
+        var starts = _options.Number("--starts", 1, 100);
         _options.RefuseOthers();
-        return FootprintMode.RunAsync(folder, _isJson);
+        return FootprintMode.RunAsync(folder, starts, _isJson);
+    }
+
+    private Task<int> ScaleOut()
+    {
+        int[] sizes = _options.Number("--instances", 4, 100) is { } size ? [size] : [18, 31];
+        _options.RefuseOthers();
+        return ScaleOutMode.RunAsync(sizes, _isJson);
     }
 }

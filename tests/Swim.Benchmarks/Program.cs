@@ -28,9 +28,11 @@ const string Usage = """
     peers [--systems NAME,...] [--members N] [--loss PERCENT] [--json]
                                                       membership beside memberlist, Serf, Akka.Cluster and Orleans, in twenty
                                                       minutes; it needs Linux, and names the packages that are missing
-    footprint [--app DIR] [--json]                    threads, memory, idle processor time and first request of a web
-                                                      application without Swim, with membership and with all features; DIR
-                                                      has another build of tests/Swim.Footprint
+    footprint [--app DIR] [--starts N] [--json]       threads, memory, idle processor time and first request of a web
+                                                      application alone, with Redis, with membership and with all features.
+                                                      With --starts, the cost of its start, down to a quarter of a core. DIR
+                                                      has another build of tests/Swim.Footprint, such as a precompiled one
+    scale-out [--instances N] [--json]                three instances with a job, or with keyed workers, grow to 18 and to 31
     limits [--members N] [--work one-key|many-keys] [--rounds N] [--limit N] [--json]
                                                       rate limiters on 3 and 8 processes, beside RedisRateLimiting; the limit
                                                       is that of the one hot key

@@ -1,20 +1,25 @@
+using System.Runtime;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Swim.Footprint;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Logging.ClearProviders();
+var warnings = new WarningCounter();
+builder.Logging.ClearProviders().AddProvider(warnings);
 builder.Services.AddHybridCache();
 builder.Services.AddDataProtection();
 builder.Services.AddSignalR();
+builder.Services.AddHealthChecks();
 
 // Each variant has a method of its own, so that a process loads no library that its variant does not use.
 Action<IServiceCollection> addVariant = builder.Configuration["Variant"] switch
 {
     "none" => Variants.AddNone,
+    "redis" => services => RedisVariant.Add(services, builder.Configuration["Redis"]!),
     "membership" => Variants.AddMembership,
     "all" => Variants.AddAll,
-    _ => throw new ArgumentException("Start this program with --Variant=none, membership or all."),
+    _ => throw new ArgumentException("Start this program with --Variant=none, redis, membership or all."),
 };
 addVariant(builder.Services);
 
@@ -26,8 +31,28 @@ app.MapGet("/others", Variants.CountOthers);
 await app.StartAsync();
 Console.WriteLine(app.Urls.First());
 
-// The process must not outlive a benchmark that is killed.
-Console.In.ReadToEnd();
+// Each line is a question of the benchmark. The process ends with its input, so that it does not outlive a benchmark that is killed.
+while (Console.ReadLine() is { } question)
+{
+    if (question == "health")
+    {
+        var health = app.Services.GetRequiredService<HealthCheckService>();
+
+        while ((await health.CheckHealthAsync()).Status != HealthStatus.Healthy)
+        {
+            await Task.Delay(50);
+        }
+
+        Console.WriteLine(
+            $"{(long)Environment.CpuUsage.TotalTime.TotalMilliseconds} {JitInfo.GetCompiledMethodCount()}"
+        );
+    }
+    else
+    {
+        Console.WriteLine($"{warnings.Count} {Variants.CountRefutations(app.Services)}");
+    }
+}
+
 await app.StopAsync();
 
 static async Task<string> AnswerAsync(HybridCache cache, IDataProtectionProvider protection)

@@ -16,11 +16,13 @@ internal static class Variants
     {
         AddNone(services);
         services.AddSwim();
+        services.AddHealthChecks().AddSwim();
     }
 
     public static void AddAll(IServiceCollection services)
     {
-        services.AddDataProtection().PersistKeysToSwim();
+        services.AddHealthChecks().AddSwim();
+        services.AddDataProtection().PersistKeysToSwim().ImportDefaultKeysToSwim();
         services.AddSignalR().AddSwim();
         services.AddRateLimiter(limits => limits.AddSwimFixedWindowLimiter(Policy, SetLimit));
         services
@@ -35,6 +37,10 @@ internal static class Variants
     /// <summary>The other members that this instance knows, by which the benchmark checks that it has measured a cluster.</summary>
     public static int CountOthers(HttpContext context) =>
         context.RequestServices.GetRequiredService<ISwimCluster>().Members.Count;
+
+    /// <summary>How often this instance has been suspected. It raises its incarnation with each refutation.</summary>
+    public static int CountRefutations(IServiceProvider services) =>
+        services.GetService<ISwimCluster>()?.Snapshot.Incarnation ?? 0;
 
     private static void SetLimit(FixedWindowRateLimiterOptions limit)
     {

@@ -2,27 +2,39 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Footprint;
 
-/// <summary>What Swim adds to one web application: its threads, its memory, its idle processor time and its first request.</summary>
+/// <summary>What Swim adds to one web application: its start, its threads, its memory, its idle processor time and its first request.</summary>
 internal static class FootprintMode
 {
-    public const string ProgramName = "Swim.Footprint";
+    private const int FirstRequests = 7;
 
-    private const int Starts = 7;
+    private static readonly string[] Variants = ["none", "redis", "membership", "all"];
 
-    private static readonly string[] Variants = ["none", "membership", "all"];
+    private static double?[] Cores => OperatingSystem.IsLinux() ? [null, 1, 0.5, 0.25] : [null];
 
     /// <param name="folder">The folder of a build of the application; null for the one that was built with this program.</param>
+    /// <param name="starts">How often each variant starts with each share of a core; null for the table of idle instances.</param>
     /// <param name="isJson">Whether the rows are JSON.</param>
-    public static async Task<int> RunAsync(string? folder, bool isJson)
+    public static async Task<int> RunAsync(string? folder, int? starts, bool isJson)
     {
-        var program = folder is null
-            ? BuiltProgram.PathOf($"tests/{ProgramName}", ProgramName)
-            : Path.GetFullPath($"{folder}/{ProgramName}.dll");
-        var applications = Array.ConvertAll(Variants, variant => new MeasuredApplication(program, variant));
+        folder ??= Path.GetDirectoryName(
+            BuiltProgram.PathOf($"tests/{FootprintProgram.Name}", FootprintProgram.Name)
+        )!;
 
         try
         {
-            await MeasureAsync(applications, new Report(isJson));
+            using var redis = RedisServer.IsInstalled
+                ? await RedisServer.StartAsync()
+                : throw new BenchmarkException(RedisServer.Missing);
+            var programs = Array.ConvertAll(
+                Variants,
+                variant => new FootprintProgram(folder, variant, redis.Address)
+            );
+            var report = new Report(isJson);
+            await (
+                starts is { } count
+                    ? MeasureStartsAsync(programs, count, report)
+                    : MeasureIdleAsync(programs, report)
+            );
             return 0;
         }
         catch (BenchmarkException error)
@@ -30,32 +42,48 @@ internal static class FootprintMode
             await Console.Error.WriteLineAsync(error.Message);
             return 1;
         }
+    }
+
+    private static async Task MeasureStartsAsync(FootprintProgram[] programs, int count, Report report)
+    {
+        foreach (var program in programs)
+        {
+            await using var starts = new MeasuredStarts(program);
+            await starts.StartOthersAsync();
+
+            foreach (var cores in Cores)
+            {
+                report.Add(await starts.MeasureAsync(cores, count));
+            }
+        }
+    }
+
+    private static async Task MeasureIdleAsync(FootprintProgram[] programs, Report report)
+    {
+        var applications = Array.ConvertAll(programs, program => new MeasuredApplication(program));
+
+        try
+        {
+            // The variants take turns, so that a machine whose speed changes slows them alike.
+            for (var start = 1; start <= FirstRequests; start++)
+            {
+                await Console.Error.WriteLineAsync($"start {start} of {FirstRequests} of each variant");
+
+                foreach (var application in applications)
+                {
+                    await application.StartInstanceAsync();
+                }
+            }
+
+            await Console.Error.WriteLineAsync(
+                $"measuring idle instances for {(IdleUsage.WarmUpTime + IdleUsage.Duration).TotalSeconds} s"
+            );
+            await Task.Delay(IdleUsage.WarmUpTime);
+            Array.ForEach(await Task.WhenAll(applications.Select(one => one.MeasureAsync())), report.Add);
+        }
         finally
         {
             await Task.WhenAll(applications.Select(application => application.DisposeAsync().AsTask()));
         }
-    }
-
-    private static async Task MeasureAsync(MeasuredApplication[] applications, Report report)
-    {
-        // The variants take turns, so that a machine whose speed changes slows them alike.
-        for (var start = 1; start <= Starts; start++)
-        {
-            await Console.Error.WriteLineAsync($"start {start} of {Starts} of each variant");
-
-            foreach (var application in applications)
-            {
-                await application.StartInstanceAsync();
-            }
-        }
-
-        await Console.Error.WriteLineAsync(
-            $"measuring idle instances for {(IdleUsage.WarmUpTime + IdleUsage.Duration).TotalSeconds} s"
-        );
-        await Task.Delay(IdleUsage.WarmUpTime);
-        Array.ForEach(
-            await Task.WhenAll(applications.Select(application => application.MeasureAsync())),
-            report.Add
-        );
     }
 }

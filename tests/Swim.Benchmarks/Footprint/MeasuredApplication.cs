@@ -1,21 +1,18 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text;
-using Swim.Host;
 using Swim.TestKit;
 
 namespace Swim.Benchmarks.Footprint;
 
-/// <summary>The instances of one variant of Swim.Footprint, which form an encrypted cluster if the variant has Swim.</summary>
-internal sealed class MeasuredApplication(string program, string variant) : ProcessCluster<ChildProcess>
+/// <summary>The instances of one variant of Swim.Footprint: their first requests, and what they cost when they are idle.</summary>
+internal sealed class MeasuredApplication(FootprintProgram program) : ProcessCluster<ChildProcess>
 {
     private const int Instances = 3;
 
     // An instance has compiled what its start needs by then, and so does not slow the next one.
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(2);
 
-    private readonly string _key = SwimKey.Create().Reveal();
-    private readonly int _seedPort = RedisServer.FreePort();
     private readonly List<double> _starts = [];
     private readonly List<double> _firstRequests = [];
     private string? _newestUrl;
@@ -31,24 +28,8 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
             await replaced.ExitAsync();
         }
 
-        string[] command =
-        [
-            "dotnet",
-            program,
-            $"--Variant={variant}",
-            "--Urls=http://127.0.0.1:0",
-            $"--Swim:Bind=127.0.0.1:{(place == 0 ? _seedPort : 0)}",
-            $"--Swim:Seeds=127.0.0.1:{_seedPort}",
-            $"--Swim:Keys={_key}",
-        ];
         var clock = Stopwatch.StartNew();
-        var instance = Add(
-            new ChildProcess(command, Deadline.Longest, Path.GetDirectoryName(program), showsErrors: true),
-            place
-        );
-        var url =
-            await instance.ReadLineAsync()
-            ?? throw new BenchmarkException($"An instance of {variant} has not started.");
+        var url = await program.ReadLineAsync(Add(program.Start(isSeed: place == 0), place));
         _newestUrl = url;
         _starts.Add(clock.Elapsed.TotalMilliseconds);
         _firstRequests.Add(await TimeRequestAsync(new Uri(url)));
@@ -62,7 +43,7 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
         await RequireClusterAsync();
         return new
         {
-            variant,
+            variant = program.Variant,
             threads = Median(usages.Select(usage => (double)usage.Threads)),
             residentMegabytes = Median(usages.Select(usage => usage.ResidentMegabytes)),
             idleMsPerSecond = Median(usages.Select(usage => usage.MillisecondsPerSecond)),
@@ -79,11 +60,11 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
 
         if (
-            variant != "none"
+            program.HasSwim
             && await client.GetStringAsync($"{_newestUrl}/others", Deadline.Token) != $"{Instances - 1}"
         )
         {
-            throw new BenchmarkException($"The instances of {variant} have not formed one cluster.");
+            throw new BenchmarkException($"The instances of {program.Variant} have not formed one cluster.");
         }
     }
 
@@ -100,6 +81,6 @@ internal sealed class MeasuredApplication(string program, string variant) : Proc
         var status = await answer.ReadLineAsync(Deadline.Token);
         return status == "HTTP/1.1 200 OK"
             ? clock.Elapsed.TotalMilliseconds
-            : throw new BenchmarkException($"An instance of {variant} has answered '{status}'.");
+            : throw new BenchmarkException($"An instance of {program.Variant} has answered '{status}'.");
     }
 }
