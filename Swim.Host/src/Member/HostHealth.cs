@@ -10,7 +10,10 @@ internal sealed class HostHealth(SwimConfig config)
     private long _dropped;
     private long _lastSign;
 
-    /// <summary>The first sign since the process became impaired; null while it keeps up.</summary>
+    // The time of compilation before the present delay began.
+    private TimeSpan _compiled;
+
+    /// <summary>The first sign since the process became impaired; null while it keeps up. Any other sign replaces that of compilation.</summary>
     public HostSign? Impairment { get; private set; }
 
     /// <summary>How long the process was held up when it showed that sign.</summary>
@@ -19,22 +22,34 @@ internal sealed class HostHealth(SwimConfig config)
     /// <summary>How many packets had just been dropped when it showed that sign.</summary>
     public long Dropped { get; private set; }
 
-    /// <summary>Looks for signs. True if the process is impaired now and was not before, or the reverse.</summary>
+    /// <summary>Looks for signs. True if <see cref="Impairment"/> has changed.</summary>
     /// <param name="now">The ticks of this moment.</param>
     /// <param name="due">When the earliest timer is due.</param>
     /// <param name="woken">When the loop was woken, or never.</param>
     /// <param name="collected">How long garbage collections paused the process so far.</param>
     /// <param name="dropped">How many packets the receive queue dropped so far.</param>
-    public bool Look(long now, long due, long woken, TimeSpan collected, long dropped)
+    /// <param name="compiled">How long the loop has waited for the compiler so far.</param>
+    public bool Look(
+        long now,
+        long due,
+        long woken,
+        TimeSpan collected,
+        long dropped,
+        TimeSpan compiled = default
+    )
     {
+        var withoutCompiler = now - (compiled - _compiled).Ticks;
+
         // The most specific one first: a collection makes timers late, too.
         HostSign? sign =
             collected - _collected > config.ProbeRtt ? HostSign.GarbageCollection
             : dropped > _dropped ? HostSign.ReceiveQueue
-            : IsLate(now, woken) ? HostSign.LateLoop
-            : IsLate(now, due) ? HostSign.LateTimer
+            : IsLate(withoutCompiler, woken) ? HostSign.LateLoop
+            : IsLate(withoutCompiler, due) ? HostSign.LateTimer
+            : IsLate(now, Math.Min(woken, due)) ? HostSign.Compilation
             : null;
-        var before = Impairment;
+        var previous = Impairment;
+        var before = previous == HostSign.Compilation && sign is not null ? null : previous;
 
         if (before is null && sign is not null)
         {
@@ -46,9 +61,10 @@ internal sealed class HostHealth(SwimConfig config)
         }
 
         (_collected, _dropped) = (collected, dropped);
+        _compiled = now <= due ? compiled : _compiled;
         _lastSign = sign is null ? _lastSign : now;
         Impairment = now - _lastSign < config.ProbePeriod.Ticks ? before ?? sign : null;
-        return Impairment != before;
+        return Impairment != previous;
     }
 
     public bool IsLate(long now, long since) => now - since > config.ProbeRtt.Ticks;

@@ -119,11 +119,11 @@ internal sealed partial class HostedMember
     }
 
     /// <summary>R14.4: tells the instance when this process begins to run late, and when that is over.</summary>
-    public void ObserveHealth(Moment now, long wokenAt, TimeSpan collected)
+    public void ObserveHealth(Moment now, long wokenAt, TimeSpan collected, TimeSpan compiled = default)
     {
         SetTime(now);
 
-        if (!_health.Look(now.Ticks, _timers.Earliest, wokenAt, collected, Telemetry.QueueDrops))
+        if (!_health.Look(now.Ticks, _timers.Earliest, wokenAt, collected, Telemetry.QueueDrops, compiled))
         {
             return;
         }

@@ -8,10 +8,19 @@ internal sealed class LatenessLog(HostedMember member) : Feature
     private long _beganAt;
     private long _endedAt;
     private int _count;
+    private bool _isLate;
 
     public void Changed(HostHealth health)
     {
-        var impairment = health.Impairment;
+        // Compilation ends by itself, so the operator has nothing to do about it.
+        var impairment = health.Impairment == HostSign.Compilation ? null : health.Impairment;
+
+        if (impairment is null && !_isLate)
+        {
+            return;
+        }
+
+        _isLate = impairment is not null;
         _endedAt = member.Clock.Now;
         DueAt = impairment is null
             ? member.Clock.After(CalmPeriods * member.Options.Config.ProbePeriod)

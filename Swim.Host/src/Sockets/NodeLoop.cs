@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Runtime;
 using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 
@@ -352,9 +353,16 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private Moment ObserveHealth()
     {
         // Real pauses say nothing about a clock of a test.
-        var collected = _options.TimeProvider == TimeProvider.System ? GC.GetTotalPauseDuration() : default;
+        var isReal = _options.TimeProvider == TimeProvider.System;
+        var collected = isReal ? GC.GetTotalPauseDuration() : default;
+        var compiled = isReal ? JitInfo.GetCompilationTime(currentThread: true) : default;
         var now = Now;
-        _member.ObserveHealth(now, Interlocked.Exchange(ref _wokenAt, MemberClock.Never), collected);
+        _member.ObserveHealth(
+            now,
+            Interlocked.Exchange(ref _wokenAt, MemberClock.Never),
+            collected,
+            compiled
+        );
         return now;
     }
 

@@ -17,6 +17,9 @@ internal enum HostSign
 
     /// <summary>Packets were dropped because the receive queue was full.</summary>
     ReceiveQueue,
+
+    /// <summary>The loop was late because the runtime compiled its code, which happens once, when that code first runs.</summary>
+    Compilation,
 }
 
 /// <summary>Why a stream or a frame was refused.</summary>

@@ -25,6 +25,23 @@ public sealed class HostHealthTests
     }
 
     [Fact]
+    public void R14_4_compilation_is_a_sign_of_its_own_and_hides_no_later_starvation()
+    {
+        var delay = 2 * Config.ProbeRtt;
+        Assert.True(_health.Look(delay.Ticks, due: 0, woken: 0, default, 0, compiled: delay));
+        Assert.False(_health.Look(2 * delay.Ticks, due: 0, Never, default, 0, compiled: 2 * delay));
+        Assert.False(
+            _health.Look(2 * delay.Ticks, due: 2 * delay.Ticks, Never, default, 0, compiled: 2 * delay)
+        );
+        Assert.Equal(HostSign.Compilation, _health.Impairment);
+
+        Assert.True(
+            _health.Look(3 * delay.Ticks, due: 2 * delay.Ticks, Never, default, 0, compiled: 2 * delay)
+        );
+        Assert.Equal((HostSign.LateTimer, delay), (_health.Impairment, _health.Delay));
+    }
+
+    [Fact]
     public void A_process_keeps_up_again_after_a_probe_period_without_a_sign()
     {
         var period = Config.ProbePeriod.Ticks;

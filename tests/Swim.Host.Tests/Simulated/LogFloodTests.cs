@@ -28,6 +28,22 @@ public sealed class LogFloodTests
     }
 
     [Fact]
+    public void R14_4_a_process_that_waits_for_the_compiler_is_impaired_and_logs_nothing()
+    {
+        var one = _cluster.Form(2)[0];
+        var delay = TimeSpan.FromSeconds(2);
+
+        one.Process.Call(now =>
+            one.Member.ObserveHealth(now, now.Ticks - delay.Ticks, default, compiled: delay)
+        );
+        Assert.True(one.Member.Snapshot.IsImpaired);
+        _cluster.Run(60);
+
+        Assert.False(one.Member.Snapshot.IsImpaired);
+        Assert.Equal((0, 0), (one.Logged(TestLog.RunsLate), one.Logged(TestLog.KeepsUp)));
+    }
+
+    [Fact]
     public void Ten_minutes_in_which_all_fails_repeat_no_warning()
     {
         var one = _cluster.Add(
