@@ -113,6 +113,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public List<SharedItem<NodeIdentity>> Items { get; } = [];
     public List<Errand> Errands { get; } = [];
     public List<StreamPurpose> Frames { get; } = [];
+    public long FrameBytes { get; private set; }
 
     /// <summary>Sees the source of each datagram, and why it was refused.</summary>
     public Action<NodeIdentity, SwimError>? Opened { get; set; }
@@ -244,6 +245,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use)
     {
         Keep(Frames, use.Purpose);
+        FrameBytes += data.Length;
         Transport.SendFrame(to, data.ToArray(), over, use);
     }
 

@@ -31,7 +31,7 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
 
     /// <summary>How many contents this member still expects from another.</summary>
     public int CountOf(NodeIdentity peer) =>
-        _sources.TryGetValue(peer, out var source) ? source.Asked.Count + source.Waiting.Count : 0;
+        _sources.TryGetValue(peer, out var source) ? source.Asked.Count + source.WaitingCount : 0;
 
     /// <summary>Notes a request of the core, and returns whether it has to wait.</summary>
     public bool Defers(NodeIdentity peer, ArraySegment<SharedItem<NodeIdentity>> notices)
@@ -45,7 +45,7 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
             !member.Options.Streams
             || awaited.Count == 0
             || _sources.Count >= MaxSources
-            || _sources.Values.Sum(one => one.Waiting.Count) >= MaxWaiting
+            || _sources.Values.Sum(one => one.WaitingCount) >= MaxWaiting
         )
         {
             return false;
@@ -114,12 +114,17 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
     {
         List<SharedItem<NodeIdentity>> more = [];
         var room = source.Room;
+        var askedElsewhere = source.Waiting.Count == 0 ? [] : KeysAskedOfOthers(source);
 
-        while (source.Waiting.TryPeek(out var next) && CostOf(next) <= room)
+        while (source.Next is var queue && queue.TryPeek(out var next) && CostOf(next) <= room)
         {
-            source.Waiting.Dequeue();
+            queue.Dequeue();
 
-            if (data.Lacks(next))
+            if (queue == source.Waiting && askedElsewhere.Contains(next.Key))
+            {
+                source.Postponed.Enqueue(next);
+            }
+            else if (data.Lacks(next))
             {
                 more.Add(next);
                 room -= CostOf(next);
@@ -133,11 +138,30 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
         }
     }
 
+    private HashSet<string> KeysAskedOfOthers(Source source) =>
+        [
+            .. from other in _sources.Values
+            where other != source
+            from notice in other.Asked
+            where notice.Kind == SharedItemKind.State
+            select notice.Key,
+        ];
+
     private sealed class Source
     {
         public List<SharedItem<NodeIdentity>> Asked { get; } = [];
 
         public Queue<SharedItem<NodeIdentity>> Waiting { get; } = [];
+
+        /// <summary>
+        /// The contents that another source was sending when their turn came. All sources name a large state in the same order, so each would
+        /// otherwise send all of it. These come last, when they have usually arrived.
+        /// </summary>
+        public Queue<SharedItem<NodeIdentity>> Postponed { get; } = [];
+
+        public Queue<SharedItem<NodeIdentity>> Next => Waiting.Count > 0 ? Waiting : Postponed;
+
+        public int WaitingCount => Waiting.Count + Postponed.Count;
 
         public long Until { get; set; }
 

@@ -26,6 +26,28 @@ public sealed class JoinHandoverTests
         _cluster.Within(2, () => second.Process.IsReady && third.Process.IsReady);
     }
 
+    /// <summary>The join lasts for several probe periods, so the new member syncs with each of the others, and the writer still gossips.</summary>
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R17_7_a_join_gets_a_large_state_once_although_several_members_name_it()
+    {
+        const int Keys = 3000;
+        const int Length = 4096;
+        var all = _cluster.Form(3);
+        Enumerable.Range(0, Keys).ToList().ForEach(key => all[0].SetState($"{key}", new byte[Length]));
+        _cluster.Within(60, () => all.All(one => one.Member.Snapshot.StateCount == Keys));
+        var newcomer = _cluster.Add(Defaults, all[1]);
+        newcomer.BitsPerSecond = 20e6;
+        var before = all.Sum(one => one.Process.FrameBytes);
+
+        newcomer.Start();
+        _cluster.Within(30, () => newcomer.Process.IsReady);
+
+        Assert.Equal(Keys, newcomer.Member.Snapshot.StateCount);
+        var sent = all.Sum(one => one.Process.FrameBytes) - before;
+        Assert.InRange(sent / (double)(Keys * Length), 1, 1.25);
+    }
+
     [Fact]
     public void R17_7_members_that_all_start_together_are_ready_without_a_wait()
     {
