@@ -281,7 +281,17 @@ let private takeRank (step: LeaseContext<'Id>) (rank: int) : unit =
     let pollAt = if isFirst then step.Now else step.Now.Plus delay
     step.Pace <- { pace with FreeSince = Some step.Now; PollAt = pollAt; Successor = None }
 
-let private pollIfDue (step: LeaseContext<'Id>) : unit =
+/// R22.4: a member that is new to a lease polls in the order of age too. A holder usually renews at it before then. Otherwise each of many
+/// new members would ask all the others about each lease, and that load would delay the renewals that end the polls.
+let private newcomerPollsAt (step: LeaseContext<'Id>) (rank: int) : AwakeTime =
+    match step.Pace.FreeSince with
+    | Some since when
+        step.State.Electorate.IsNone && step.Roster.OldestSince.IsNone && not step.Pace.IsHurried
+        ->
+        since.Plus(int64 rank * RankDelay)
+    | _ -> AwakeTime.LongAgo
+
+let private pollIfDue (step: LeaseContext<'Id>) (rank: int) : unit =
     match step.Roster.OldestSince with
     | Some since when needsFirstElectorate step && step.Pace.PolledAt.Since since < step.Times.SettleTime ->
         let settledAt = since.Plus step.Times.SettleTime
@@ -291,8 +301,10 @@ let private pollIfDue (step: LeaseContext<'Id>) : unit =
     let isAdmittedAtLast =
         step.Rows.IsAdmitted && step.State.Refusal |> Option.exists _.IsAwaitsWitness
 
-    if step.Now.IsBefore step.Pace.PollAt && not isAdmittedAtLast then
-        step.WakeAt step.Pace.PollAt
+    let pollAt = AwakeTime.Max(step.Pace.PollAt, newcomerPollsAt step rank)
+
+    if step.Now.IsBefore pollAt && not isAdmittedAtLast then
+        step.WakeAt pollAt
     elif not step.MayPoll then
         step.Emit LeaseEffect.WantsToPoll
     else
@@ -301,6 +313,22 @@ let private pollIfDue (step: LeaseContext<'Id>) : unit =
         let poll = beginRound step RequestKind.Poll 0L (Voting.addressees step)
         step.Role <- Role.Polling poll
         judgePoll step poll
+
+/// How many older candidates would poll before this member; -1 for one that is gone or was the last holder.
+let private rankOf (step: LeaseContext<'Id>) : int =
+    let isRival (other: 'Id) : bool =
+        not (
+            isGone step other
+            || step.Vote.Heard |> Option.exists (fun (struct (heard, _)) -> heard = other)
+        )
+
+    let mutable older = 0
+
+    for index in 0 .. System.Array.IndexOf(step.Candidates, step.Self) - 1 do
+        if isRival step.Candidates[index] then
+            older <- older + 1
+
+    if isRival step.Self then older else -1
 
 let private wait (step: LeaseContext<'Id>) : unit =
     match binding step with
@@ -313,21 +341,14 @@ let private wait (step: LeaseContext<'Id>) : unit =
                     Loss = None
                 }
     | _ when step.IsCandidate && step.Role.IsWaiting ->
-        let wasHolder (other: 'Id) : bool =
-            step.Vote.Heard |> Option.exists (fun (struct (heard, _)) -> heard = other)
-
-        let rivals =
-            step.Candidates |> Array.filter (fun other -> not (isGone step other || wasHolder other))
-
-        let rank =
-            rivals |> Array.tryFindIndex (fun other -> other = step.Self) |> Option.defaultValue -1
+        let rank = rankOf step
 
         // In a large cluster the job is left to the oldest members, which bounds the calls.
         if rank < Electorate.MaxVoters || Array.contains step.Self step.Voters then
             if step.Pace.FreeSince.IsNone then
                 takeRank step rank
 
-            pollIfDue step
+            pollIfDue step rank
     | _ -> ()
 
 /// Takes the reply to a poll or a claim, unless that round is over.

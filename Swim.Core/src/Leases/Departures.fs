@@ -9,7 +9,7 @@ let private TimeAfterEnd = LeaseState.Second
 let rec timeIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : AwakeTime =
     match marks with
     | [] -> AwakeTime.Never
-    | struct (marked, at) :: rest -> if marked = other then at else timeIn rest other
+    | struct (marked, at) :: rest -> if isSame marked other then at else timeIn rest other
 
 let isIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : bool =
     (timeIn marks other).IsBefore AwakeTime.Never
@@ -32,19 +32,23 @@ let hasNoJob (step: LeaseContext<'Id>) (other: 'Id) : bool = isStopping step oth
 /// Whether no electorate is known that can still form a quorum.
 let needsFirstElectorate (step: LeaseContext<'Id>) : bool = Array.forall (isGone step) step.Voters
 
-/// The members whose departure matters: voters, those that may become voters, and those that have a promise.
-let ofInterest (step: LeaseContext<'Id>) : 'Id list =
+/// Whether any member passes a test whose departure matters: voters, those that may become voters, and those that have a promise. A member
+/// may be tested twice. Each step does this several times, so it makes no list of them.
+let inline existsOfInterest (step: LeaseContext<'Id>) ([<InlineIfLambda>] isWanted: 'Id -> bool) : bool =
     let vote = step.Vote
-    let mutable all = List.ofArray step.Voters @ step.Roster.Seen @ step.Roster.Strangers
 
-    for promise in [ vote.Promise; vote.CutShort ] do
-        match promise with
-        | Some promise when not (List.contains promise.To all) -> all <- promise.To :: all
-        | _ -> ()
+    vote.Heard |> Option.exists (fun (struct (holder, _)) -> isWanted holder)
+    || vote.CutShort |> Option.exists (fun promise -> isWanted promise.To)
+    || vote.Promise |> Option.exists (fun promise -> isWanted promise.To)
+    || Array.exists isWanted step.Voters
+    || List.exists isWanted step.Roster.Seen
+    || List.exists isWanted step.Roster.Strangers
 
-    match vote.Heard with
-    | Some(struct (holder, _)) when not (List.contains holder all) -> holder :: all
-    | _ -> all
+let inline forEachOfInterest (step: LeaseContext<'Id>) ([<InlineIfLambda>] visit: 'Id -> unit) : unit =
+    existsOfInterest step (fun other ->
+        visit other
+        false)
+    |> ignore
 
 /// A node can be disposed while its process continues. So a holder that has left without a release may still be ending its run.
 let endOf (step: LeaseContext<'Id>) (promise: Promise<'Id>) : AwakeTime =
@@ -98,9 +102,12 @@ let private revive (step: LeaseContext<'Id>) (other: 'Id) : unit =
         step.Lose Loss.HolderRevived
         step.Vote <- { step.Vote with Promise = step.Vote.CutShort; CutShort = None }
 
-let private forgetOthers (step: LeaseContext<'Id>) (relevant: 'Id list) : unit =
+let private forgetOthers (step: LeaseContext<'Id>) : unit =
     let roster = step.Roster
-    let isRelevant (struct (marked: 'Id, _: AwakeTime)) : bool = List.contains marked relevant
+
+    let isRelevant (struct (marked: 'Id, _: AwakeTime)) : bool =
+        existsOfInterest step (fun other -> other = marked)
+
     let isCandidate (other: 'Id) : bool = Array.contains other step.Candidates
 
     if
@@ -157,16 +164,12 @@ let follow (step: LeaseContext<'Id>) : unit =
         if step.Is(Facts.Heard, other) then
             revive step other
 
-    let relevant = ofInterest step
-
-    for other in relevant do
-        let facts = step.Surroundings.FactsOf.Invoke other
-
-        if facts.HasFlag Facts.Left && believesMembership step other then
+    forEachOfInterest step (fun other ->
+        if step.Is(Facts.Left, other) && believesMembership step other then
             noteLeft step other
 
-        if facts.HasFlag Facts.Ended then
-            noteEnded step other
+        if step.Is(Facts.Ended, other) then
+            noteEnded step other)
 
     noteDoubted step
-    forgetOthers step relevant
+    forgetOthers step

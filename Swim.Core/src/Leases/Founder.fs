@@ -7,9 +7,13 @@ open Swim.Core.Leases.Departures
 [<Literal>]
 let private ReturnTime = 6L * LeaseState.Second
 
-let replyOf (round: Round<'Id>) (other: 'Id) : Reply<'Id> option =
-    round.Replies
-    |> List.tryPick (fun (struct (sender, reply)) -> if sender = other then reply else None)
+let rec private replyIn (replies: struct ('Id * Reply<'Id> option) list) (other: 'Id) : Reply<'Id> option =
+    match replies with
+    | [] -> None
+    | struct (sender, reply) :: rest ->
+        if reply.IsSome && isSame sender other then reply else replyIn rest other
+
+let replyOf (round: Round<'Id>) (other: 'Id) : Reply<'Id> option = replyIn round.Replies other
 
 let hasGranted (round: Round<'Id>) (other: 'Id) : bool = replyOf round other |> Option.exists _.IsGranted
 
@@ -23,17 +27,23 @@ let isRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
 /// Whether a holder may be running that does not hear this member. A holder that receives no packets still sends probes. So it
 /// becomes active here, never sends its metadata, and is then declared Down, which leaves this member alone.
 let mayBeUnheard (step: LeaseContext<'Id>) : bool =
-    step.Surroundings.MayBeUnheard
+    step.Surroundings.MayBeUnheard.Invoke()
     || (not step.Roster.Strangers.IsEmpty && step.Surroundings.IsAlone)
 
-let private updated (known: 'Id list) (present: 'Id[]) (stays: 'Id -> bool) : 'Id list =
-    if
-        present |> Array.forall (fun other -> List.contains other known)
-        && List.forall stays known
-    then
-        known
-    else
-        known @ List.ofArray present |> List.distinct |> List.filter stays
+/// Adds the present members to the known ones, and keeps those that stay.
+let inline private updated
+    (known: 'Id list)
+    (present: 'Id[])
+    ([<InlineIfLambda>] stays: 'Id -> bool)
+    : 'Id list =
+    let staying = if List.forall stays known then known else List.filter stays known
+    let mutable added = []
+
+    for other in present do
+        if not (List.contains other known) && stays other then
+            added <- other :: added
+
+    if added.IsEmpty then staying else staying @ List.rev added
 
 /// Notes whom a first electorate must include, and since when this member is the one to make it.
 let noteMembers (step: LeaseContext<'Id>) : unit =
@@ -153,14 +163,17 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
     let isFirst = needsFirstElectorate step
     let rivals = if isFirst then Rivals.silent step (hasGranted poll) else [||]
 
+    let ofInterest = ResizeArray()
+    forEachOfInterest step ofInterest.Add
+
     let missing =
-        Array.concat [ List.toArray (ofInterest step); poll.Asked; rivals ]
+        Array.concat [ ofInterest.ToArray(); poll.Asked; rivals ]
         |> Array.filter (fun other -> not (isGone step other || hasGranted poll other))
         |> Array.distinct
 
     let isSilent (other: 'Id) : bool = step.Is(Facts.Removed, other) && (replyOf poll other).IsNone
 
-    let isInDoubt = isFirst && (step.Surroundings.MayBeUnheard || not (hasSettled step))
+    let isInDoubt = isFirst && (step.Surroundings.MayBeUnheard.Invoke() || not (hasSettled step))
 
     // A voter that has just gone may have promised itself to a removed holder, whose lease then still runs.
     let isOutlasted (voter: 'Id) : bool =

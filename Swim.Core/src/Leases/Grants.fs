@@ -3,8 +3,19 @@ module internal Swim.Core.Leases.Grants
 
 open Swim.Core.Leases.Departures
 
+/// The position of a member among the peers, or -1.
+let positionOf (peers: Peer<'Id>[]) (other: 'Id) : int =
+    let mutable index = peers.Length - 1
+
+    while index >= 0 && not (isSame peers[index].Member other) do
+        index <- index - 1
+
+    index
+
 let grantOf (tenure: Tenure<'Id>) (other: 'Id) : Grant<'Id> option =
-    tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other) |> Option.bind _.Grant
+    match positionOf tenure.Peers other with
+    | -1 -> None
+    | index -> tenure.Peers[index].Grant
 
 let hasQuorumWith (wonWitnessVotes: int64[]) (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
     let counts (voter: 'Id) : bool = not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter)
@@ -21,8 +32,14 @@ let hasQuorumWith (wonWitnessVotes: int64[]) (state: LeaseState<'Id>) (hasGrante
 let hasQuorum (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
     hasQuorumWith state.WonWitnessVotes state hasGranted
 
-let hasGranted (tenure: Tenure<'Id>) (isWanted: Grant<'Id> -> bool) (voter: 'Id) : bool =
-    grantOf tenure voter |> Option.exists isWanted
+let inline hasGranted
+    (tenure: Tenure<'Id>)
+    ([<InlineIfLambda>] isWanted: Grant<'Id> -> bool)
+    (voter: 'Id)
+    : bool =
+    match grantOf tenure voter with
+    | Some grant -> isWanted grant
+    | None -> false
 
 /// R22.6: whether a quorum has the holder's last report.
 let isReported (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : bool =
@@ -30,21 +47,40 @@ let isReported (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : bool =
         state
         (hasGranted tenure (fun grant -> obj.ReferenceEquals(grant.Renewal.News.Progress, state.Progress)))
 
-/// R22.1: takes the latest grants. The lease lasts as long as those of a quorum all do.
-let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Peer<'Id>[]) : LeaseState<'Id> =
-    let next = { tenure with Peers = peers }
-    let mutable until = tenure.Until
+/// R22.1: the latest time until which the grants of a quorum all last, or the present end of the lease if that is later. The grants that last
+/// until one time also last until each earlier one, so a binary search finds it.
+let private supportedUntil (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : HolderTime =
+    let times = ResizeArray<int64>()
 
-    for peer in peers do
+    for peer in tenure.Peers do
         match peer.Grant with
-        | Some own when
-            own.Until.IsAfter until
-            && hasQuorum state (hasGranted next (fun grant -> grant.Until.HasReached own.Until))
-            ->
-            until <- own.Until
+        | Some grant when grant.Until.IsAfter tenure.Until -> times.Add grant.Until.Ticks
         | _ -> ()
 
-    { state with Role = Role.Holding { next with Until = until } }
+    times.Sort()
+    let mutable until = tenure.Until
+    let mutable low = 0
+    let mutable high = times.Count
+
+    while low < high do
+        let middle = (low + high) / 2
+        let time = HolderTime times[middle]
+
+        if hasQuorum state (hasGranted tenure (fun grant -> grant.Until.HasReached time)) then
+            until <- time
+            low <- middle + 1
+        else
+            high <- middle
+
+    until
+
+/// Takes the latest grants.
+let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Peer<'Id>[]) : LeaseState<'Id> =
+    let next = { tenure with Peers = peers }
+
+    { state with
+        Role = Role.Holding { next with Until = supportedUntil state next }
+    }
 
 let takeGrant
     (step: LeaseContext<'Id>)
@@ -78,11 +114,12 @@ let repeatGrants
     match state.Role with
     | Role.Holding tenure ->
         let mutable next = state
-        let peers = Array.copy tenure.Peers
+        let peers = if repetitions.Length = 0 then tenure.Peers else Array.copy tenure.Peers
 
         for repeated in repetitions do
-            match peers |> Array.tryFindIndex (fun peer -> peer.Member = repeated.Voter) with
-            | Some index ->
+            match positionOf peers repeated.Voter with
+            | -1 -> ()
+            | index ->
                 match peers[index].Grant with
                 | Some grant when grant.At.IsBefore repeated.GrantedAt ->
                     let until = HolderTime.Max(grant.Until, repeated.SentAt.Plus times.LeaseTime)
@@ -98,7 +135,6 @@ let repeatGrants
                         let newsAt = AwakeTime.Max(repeated.GrantedAt, next.Roster.NewsAt)
                         next <- { next with Roster = { next.Roster with NewsAt = newsAt } }
                 | _ -> ()
-            | None -> ()
 
         withPeers next tenure peers
     | _ -> state

@@ -6,20 +6,23 @@ open Swim.Core.Leases.Grants
 
 /// Sends a renewal to each member that lacks the present one. The transport repeats it from then on.
 let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
-    let addressees = Voting.addressees step
-
-    let peerOf (other: 'Id) : Peer<'Id> option =
-        tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other)
-
     let isCurrent (peer: Peer<'Id>) : bool =
         Voting.isCurrent step.State peer.Sent.News
         && peer.Sent.Released = step.Vote.Released
         && peer.Sent.PromiseTime = step.Times.PromiseTime
 
-    if
-        addressees.Length <> tenure.Peers.Length
-        || not (addressees |> Array.forall (peerOf >> Option.exists isCurrent))
-    then
+    let isServed (other: 'Id) : bool =
+        positionOf tenure.Peers other >= 0 || not (Voting.isAddressee step other)
+
+    let isUpToDate =
+        tenure.Peers
+        |> Array.forall (fun peer -> isCurrent peer && Voting.isAddressee step peer.Member)
+        && isServed step.Self
+        && Array.forall isServed step.Voters
+        && Array.forall isServed step.FirstCandidates
+
+    if not isUpToDate then
+        let addressees = Voting.addressees step
         let renewal = Voting.request step RequestKind.Renew tenure.Number None
 
         for peer in tenure.Peers do
@@ -27,7 +30,7 @@ let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
                 step.Emit(LeaseEffect.StopRenewing peer.Member)
 
         let renewed (other: 'Id) : Peer<'Id> =
-            match peerOf other with
+            match tenure.Peers |> Array.tryFind (fun peer -> peer.Member = other) with
             | Some peer when isCurrent peer -> peer
             | earlier ->
                 if other <> step.Self then

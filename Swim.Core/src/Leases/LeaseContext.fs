@@ -6,6 +6,10 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
 
     let mutable state = start
 
+    // The voters, and the electorate of which they are.
+    let mutable voters: 'Id[] = [||]
+    let mutable votersOf: LeaseElectorate<'Id> option = None
+
     member _.State
         with get (): LeaseState<'Id> = state
         and set (next: LeaseState<'Id>) = state <- next
@@ -43,10 +47,15 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
         and set (pace: Pace<'Id>) = state <- { state with Pace = pace }
 
     /// The members of the electorate.
-    member _.Voters: 'Id[] = Electorate.members state.Electorate
+    member _.Voters: 'Id[] =
+        if not (obj.ReferenceEquals(votersOf, state.Electorate)) then
+            votersOf <- state.Electorate
+            voters <- Electorate.members votersOf
+
+        voters
 
     /// The candidates that may become voters.
-    member _.FirstCandidates: 'Id[] =
+    member val FirstCandidates: 'Id[] =
         if input.Candidates.Length > Electorate.MaxVoters then
             Array.take Electorate.MaxVoters input.Candidates
         else

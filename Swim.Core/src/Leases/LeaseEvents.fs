@@ -55,8 +55,8 @@ type internal Surroundings<'Id> =
         IsStrict: bool
         /// Whether the member has joined, or acts alone.
         HasJoined: bool
-        /// Whether other members may be running that do not hear this one, such as its seeds.
-        MayBeUnheard: bool
+        /// Whether other members may be running that do not hear this one, such as its seeds. Only a founder asks for it.
+        MayBeUnheard: Func<bool>
         /// Whether no other member is active.
         IsAlone: bool
         /// R14.7: whether a probe has failed without a word from any helper, and no member has answered since.

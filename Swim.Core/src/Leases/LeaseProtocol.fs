@@ -136,8 +136,17 @@ let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'I
         DueAt = context.DueAt
     }
 
+/// R22.5: whether a member knows an electorate that can still form a quorum. Only one that does not follows who else may have the job.
+let hasVoters (state: LeaseState<'Id>) : bool =
+    Electorate.members state.Electorate
+    |> Array.exists (fun voter -> not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter))
+
+/// Whether a member is on the present list of voters.
+let isVoter (state: LeaseState<'Id>) (other: 'Id) : bool =
+    state.Electorate |> Option.exists (fun known -> Array.contains other known.Voters.Members)
+
 /// R22.13: whether a member is a voter that is neither gone nor stopping.
 let isStaying (state: LeaseState<'Id>) (other: 'Id) : bool =
-    state.Electorate |> Option.exists (fun known -> Array.contains other known.Voters.Members)
+    isVoter state other
     && not (isIn state.Roster.Left other || isIn state.Roster.Ended other)
     && not (List.contains other state.Roster.Stopping)

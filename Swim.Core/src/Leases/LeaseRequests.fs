@@ -91,7 +91,12 @@ module internal Electorate =
         | None -> [||]
         | Some { Voters = voters; Previous = None } -> voters.Members
         | Some { Voters = voters; Previous = Some previous } ->
-            Array.append voters.Members previous.Members |> Array.distinct
+            let isDropped (voter: 'Id) : bool = not (Array.contains voter voters.Members)
+
+            if Array.exists isDropped previous.Members then
+                Array.append voters.Members (Array.filter isDropped previous.Members)
+            else
+                voters.Members
 
     let isNewer (one: LeaseElectorate<'Id> option) (other: LeaseElectorate<'Id> option) : bool =
         match one, other with
@@ -109,13 +114,15 @@ module internal Electorate =
 
     /// The lists of voters that have a witness vote, each as its tiebreaker and that witness vote.
     let witnessVotes (electorate: LeaseElectorate<'Id> option) : ('Id * int64) list =
-        [
-            for known in Option.toList electorate do
-                for voters in known.Voters :: Option.toList known.Previous do
-                    match voters.Tiebreaker, voters.WitnessVote with
-                    | Some tiebreaker, Some witnessVote -> tiebreaker, witnessVote
-                    | _ -> ()
-        ]
+        let ofList (voters: LeaseVoters<'Id>) : ('Id * int64) list =
+            match voters.Tiebreaker, voters.WitnessVote with
+            | Some tiebreaker, Some witnessVote -> [ tiebreaker, witnessVote ]
+            | _ -> []
+
+        match electorate with
+        | None -> []
+        | Some { Voters = voters; Previous = None } -> ofList voters
+        | Some { Voters = voters; Previous = Some previous } -> ofList voters @ ofList previous
 
     /// R22.2: whether those that have granted are more than half of the voters that count, or half and have the tie.
     let hasQuorum
@@ -144,8 +151,9 @@ module internal Electorate =
         all = 0 || 2 * granting > all || (2 * granting = all && hasTie)
 
     let haveSameMembers (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
-        one.Members |> Array.forall (fun voter -> Array.contains voter other.Members)
-        && other.Members |> Array.forall (fun voter -> Array.contains voter one.Members)
+        obj.ReferenceEquals(one.Members, other.Members)
+        || (one.Members |> Array.forall (fun voter -> Array.contains voter other.Members)
+            && other.Members |> Array.forall (fun voter -> Array.contains voter one.Members))
 
     let areSame (one: LeaseVoters<'Id>) (other: LeaseVoters<'Id>) : bool =
         one.Tiebreaker = other.Tiebreaker

@@ -10,7 +10,9 @@ let longWait (step: LeaseContext<'Id>) : int64 =
 
 /// When a voter was last heard, or this lease began.
 let private heardAt (tenure: Tenure<'Id>) (voter: 'Id) : AwakeTime =
-    grantOf tenure voter |> Option.map _.At |> Option.defaultValue tenure.Since
+    match grantOf tenure voter with
+    | Some grant -> grant.At
+    | None -> tenure.Since
 
 /// Whether a voter is gone, or has been silent for so long that it is removed. Later losses then need not be survived without it.
 let private isWrittenOff (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : bool =
@@ -61,15 +63,16 @@ let mustDropSilent (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
 
 /// R24.2: a vote makes the holder depend on the witness in a tie. That pays only if each voter could win the vote in its place.
 /// Beside a silent voter the holder takes no new witness vote, because it would have to ask for that one at once.
-let private witnessVoteFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (others: 'Id[]) : int64 option =
+let private witnessVoteFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (members: 'Id[]) : int64 option =
     let own = step.Surroundings.OpenWitnessVote
 
     if
         own.IsSome
-        && others.Length > 0
-        && others |> Array.forall (fun other -> step.Is(Facts.HasWitness, other))
+        && members.Length > 1
+        && members
+           |> Array.forall (fun other -> other = step.Self || step.Is(Facts.HasWitness, other))
         && (own = step.State.Electorate.Value.Voters.WitnessVote
-            || Array.forall (isFit step tenure) others)
+            || members |> Array.forall (fun other -> other = step.Self || isFit step tenure other))
     then
         own
     else
@@ -81,17 +84,33 @@ let private votersWith
     (tenure: Tenure<'Id>)
     (stays: 'Id -> bool)
     : LeaseVoters<'Id> =
-    let members = ResizeArray [ step.Self ]
-    let staying = Array.filter stays step.State.Electorate.Value.Voters.Members
+    let present = step.State.Electorate.Value.Voters.Members
+    let mayJoin (other: 'Id) : bool = not (Array.contains other present) && isFit step tenure other
 
-    for other in Array.append staying (Array.filter (isFit step tenure) step.Candidates) do
-        if members.Count < Electorate.MaxVoters && not (members.Contains other) then
-            members.Add other
+    // Most steps change no voter, and should then copy no list.
+    let isUnchanged =
+        present.Length > 0
+        && present[0] = step.Self
+        && Array.forall stays present
+        && (present.Length = Electorate.MaxVoters || not (Array.exists mayJoin step.Candidates))
+
+    let members =
+        if isUnchanged then
+            present
+        else
+            let all = ResizeArray [ step.Self ]
+
+            for other in
+                Array.append (Array.filter stays present) (Array.filter (isFit step tenure) step.Candidates) do
+                if all.Count < Electorate.MaxVoters && not (all.Contains other) then
+                    all.Add other
+
+            all.ToArray()
 
     {
-        Members = members.ToArray()
+        Members = members
         Tiebreaker = Some step.Self
-        WitnessVote = witnessVoteFor step tenure (Array.tail (members.ToArray()))
+        WitnessVote = witnessVoteFor step tenure members
     }
 
 /// A silent voter may come back and help after the next loss. So it keeps its vote until another member comes or goes.

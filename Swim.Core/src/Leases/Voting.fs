@@ -58,9 +58,16 @@ let request
         Released = step.Vote.Released
     }
 
-/// The members to which requests go: this one, the voters, and those that may become voters.
+/// Whether requests go to a member: they go to this one, the voters, and those that may become voters.
+let isAddressee (step: LeaseContext<'Id>) (other: 'Id) : bool =
+    other = step.Self
+    || (not (isIn step.Roster.Ended other)
+        && (Array.contains other step.Voters || Array.contains other step.FirstCandidates))
+
+/// The members to which requests go, beginning with this one.
 let addressees (step: LeaseContext<'Id>) : 'Id[] =
-    let all = ResizeArray [ step.Self ]
+    let all = ResizeArray(max step.Voters.Length step.FirstCandidates.Length)
+    all.Add step.Self
 
     for others in [ step.Voters; step.FirstCandidates ] do
         for other in others do
@@ -90,12 +97,12 @@ let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) :
     | _ -> ()
 
     if news.Left.Length + news.Ended.Length > 0 then
-        for other in ofInterest step do
+        forEachOfInterest step (fun other ->
             if other <> step.Self && Array.contains other news.Left then
                 noteLeft step other
 
             if Array.contains other news.Ended then
-                noteEnded step other
+                noteEnded step other)
 
     Option.iter (takeProgress step) news.Progress
     let others = step.Roster.Stopping |> List.filter (fun other -> other <> sender)

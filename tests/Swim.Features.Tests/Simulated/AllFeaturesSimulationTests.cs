@@ -13,10 +13,7 @@ public sealed class AllFeaturesSimulationTests() : SimulationTests(Simulator, Fi
         run => new KeyRingWorkload(run),
         run => new MessageWorkload(run),
         run => new MembershipWorkload(run)
-    )
-    {
-        Adapt = WorkerWorkload.WithFewInstances,
-    };
+    );
 
     [Fact]
     [Trait("Tier", "Slow")]

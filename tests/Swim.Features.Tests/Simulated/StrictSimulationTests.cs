@@ -16,11 +16,7 @@ public sealed class StrictJobSimulationTests() : SimulationTests(Simulator, Fixe
 /// <inheritdoc cref="StrictJobSimulationTests"/>
 public sealed class StrictWorkerSimulationTests() : SimulationTests(Simulator, FixedSeeds.StrictWorkers)
 {
-    private static readonly Simulator Simulator = new(run => new WorkerWorkload(run))
-    {
-        IsStrict = true,
-        Adapt = WorkerWorkload.WithFewInstances,
-    };
+    private static readonly Simulator Simulator = new(run => new WorkerWorkload(run)) { IsStrict = true };
 }
 
 /// <inheritdoc cref="StrictJobSimulationTests"/>

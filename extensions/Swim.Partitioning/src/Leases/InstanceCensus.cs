@@ -32,8 +32,10 @@ internal sealed class InstanceCensus(IMemberContext member, MemberView view, Lea
             _counted[key] = counted;
         }
 
-        var candidates = Array.FindAll(counted.Silent, other => lists.Had(other, lease.Id));
-        return new(counted.Instances, candidates);
+        return new(
+            counted.Instances,
+            counted.Silent.Length == 0 ? [] : FindCandidates(counted.Silent, lease.Id)
+        );
     }
 
     /// <summary>
@@ -46,6 +48,9 @@ internal sealed class InstanceCensus(IMemberContext member, MemberView view, Lea
         && view.Silences.Count == 1
         && view.Silences.GetValueOrDefault(process) is { } silence
         && HasEnded(process, silence);
+
+    private NodeIdentity[] FindCandidates(NodeIdentity[] silent, LeaseId lease) =>
+        Array.FindAll(silent, other => lists.Had(other, lease));
 
     private Counted Count(MemberFilter filter, long? maxPartitionTime)
     {

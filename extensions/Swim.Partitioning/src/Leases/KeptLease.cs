@@ -66,6 +66,10 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     /// </summary>
     public bool AwaitsCopy { get; private set; }
 
+    /// <summary>Whether it has voters and a known holder. Its steps then read nothing about the members that are neither voters nor candidates.</summary>
+    public bool IsSettled =>
+        (Summary.Verdict.IsHolds || Summary.Verdict.IsHeldBy) && LeaseProtocol.hasVoters(State);
+
     public long NextReport() => ++_reports;
 
     public void RaiseFounded(Founding<NodeIdentity> founding) => Founded?.Invoke(founding);

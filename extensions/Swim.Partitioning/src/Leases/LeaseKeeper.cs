@@ -22,11 +22,10 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     private const long AnnouncementPause = 100 * TimeSpan.TicksPerMillisecond;
 
     private readonly Dictionary<LeaseId, KeptLease> _leases = [];
-    private readonly Dictionary<NodeIdentity, LeaseLink> _links = [];
     private readonly PriorityQueue<KeptLease, AwakeTime> _timers = new(AwakeTime.Order);
-    private readonly Queue<KeptLease> _pollers = [];
-    private readonly HashSet<KeptLease> _arePollers = [];
     private readonly LeaseLists _lists;
+    private readonly LeaseLinks _links;
+    private readonly PollQueue _polls;
     private readonly MemberWitness _witness;
     private readonly FounderInquiries _inquiries;
     private readonly LeaseMarks _marks;
@@ -39,10 +38,12 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     public LeaseKeeper(IExtensionEffects effects)
         : base(effects)
     {
-        _lists = new LeaseLists(effects, () => StepAll(isNews: false));
+        _lists = new LeaseLists(effects, () => Refresh(isNews: false));
         _lists.Announce();
         _lists.ReadOffers(View);
         _members = new LeaseMembers(Member, View, _lists, earlier: null);
+        _links = new LeaseLinks(effects, this, _members.Snapshot);
+        _polls = new PollQueue(_links);
         _beatAt = (Effects.AwakeNow, Effects.HolderNow, Now.TimeOfDay);
         _witness = MemberWitness.Of(Member);
         _inquiries = new FounderInquiries(effects);
@@ -55,8 +56,6 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     public override bool HasUnfinishedWork => View.Phase == MemberPhase.Left && Unreleased > 0;
 
     private int Unreleased { get; set; }
-
-    private bool MayPoll => !_links.Values.Any(link => link.IsCongested);
 
     /// <summary>Returns the lease for a job. It takes these settings if its earlier jobs have stopped, or had another filter.</summary>
     public KeptLease Open(LeaseSettings settings)
@@ -84,9 +83,9 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         Step(lease, Event.Tick);
     }
 
-    public override void Changed(IReadOnlyCollection<NodeIdentity> members) => StepAll(isNews: false);
+    public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Refresh(isNews: false);
 
-    public override void Finish(Ending ending) => StepAll(isNews: false);
+    public override void Finish(Ending ending) => Refresh(isNews: false);
 
     public override void Tick()
     {
@@ -126,7 +125,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         }
         else if (ExchangeCodec.ReadExchange(message.Payload) is { } exchange)
         {
-            var incoming = LinkTo(message.Sender).Incoming;
+            var incoming = _links.To(message.Sender).Incoming;
             var reply = incoming.Answer(message.Sender, exchange, Effects.AwakeNow, _leases, this);
             message.Reply(ExchangeCodec.Write(reply));
         }
@@ -145,7 +144,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
         if (mayHaveNews && _members.IsOutdated)
         {
-            StepAll(isNews: false);
+            Refresh(isNews: false);
         }
 
         FlushSoon();
@@ -162,15 +161,13 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     private void Flush()
     {
-        while (_pollers.Count > 0 && MayPoll)
+        while (_polls.Take() is { } lease)
         {
-            var lease = _pollers.Dequeue();
-            _arePollers.Remove(lease);
             Step(lease, Event.Tick);
         }
 
         _isFlushing = false;
-        _links.Values.ToList().ForEach(link => link.Flush());
+        _links.Flush();
     }
 
     private StepResult Step(KeptLease lease, Event happened, bool isNews)
@@ -185,9 +182,9 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             lease.Census,
             _marks.RowsOf(lease, _members),
             _members.Surroundings,
-            MayPoll,
+            _polls.MayPoll(lease),
             ImplicitRenewals.LatestOf(lease),
-            RepetitionsOf(lease)
+            _links.FindRepetitions(lease, own: new(before.Self, _beatAt.Holder, _beatAt.Awake))
         );
         var outcome = LeaseProtocol.step(before, input, happened);
         lease.Settings.Observer?.Invoke(before, input, happened, outcome);
@@ -201,6 +198,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
         lease.Take(outcome, _members, isNews, Effects.AwakeNow);
         _marks.Review(lease, _members);
+        _polls.Review(lease);
         ImplicitRenewals.Review(lease, Effects.AwakeNow);
         UpdateContacts(lease, before);
 
@@ -225,13 +223,13 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         switch (effect)
         {
             case Effect.Ask ask:
-                LinkTo(ask.voter).Ask(lease, ask.request, ask.ticket);
+                _links.To(ask.voter).Ask(lease, ask.request, ask.ticket);
                 break;
             case Effect.Renew renew:
-                LinkTo(renew.voter).Renew(lease, renew.renewal);
+                _links.To(renew.voter).Renew(lease, renew.renewal);
                 break;
             case Effect.StopRenewing stop:
-                LinkTo(stop.voter).StopRenewing(lease);
+                _links.To(stop.voter).StopRenewing(lease);
                 break;
             case Effect.Founded founded:
                 lease.RaiseFounded(founded.founding);
@@ -249,25 +247,12 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
                 return result with { Reply = answer.reply };
             case { IsAccepted: true }:
                 return result with { IsAccepted = true };
-            case { IsWantsToPoll: true } when _arePollers.Add(lease):
-                _pollers.Enqueue(lease);
+            case { IsWantsToPoll: true }:
+                _polls.Add(lease);
                 break;
         }
 
         return result;
-    }
-
-    /// <summary>R22.11: what the voters of a holder have granted without a step. The holder repeats its own grant with each beat.</summary>
-    private Repetition<NodeIdentity>[] RepetitionsOf(KeptLease lease)
-    {
-        if (lease.State.Role is not Role<NodeIdentity>.Holding { tenure.Peers: var peers })
-        {
-            return [];
-        }
-
-        var own = new Repetition<NodeIdentity>(lease.State.Self, _beatAt.Holder, _beatAt.Awake);
-        var others = peers.Select(peer => _links.GetValueOrDefault(peer.Member)?.RepetitionOf(lease));
-        return [own, .. others.OfType<Repetition<NodeIdentity>>()];
     }
 
     /// <summary>Has the links stay in contact with the voters, and watch the member that has the promise.</summary>
@@ -279,12 +264,12 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         {
             foreach (var voter in Electorate.members(state.Electorate).Where(voter => voter != state.Self))
             {
-                LinkTo(voter);
+                _links.To(voter);
             }
         }
 
         var promised = lease.Summary.Verdict is Verdict<NodeIdentity>.HeldBy held
-            ? LinkTo(held.holder)
+            ? _links.To(held.holder)
             : null;
         lease.Promised?.Promises -= 1;
         lease.Promised = promised;
@@ -314,42 +299,33 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         // The jobs are told of a new time of day, because they do not look at the clock while they wait.
         if (isClockSet || _members.IsOutdated)
         {
-            StepAll(isNews: isClockSet);
+            Refresh(isNews: isClockSet);
         }
 
         _beatAt = (Effects.AwakeNow, Effects.HolderNow, Now.TimeOfDay);
         _lists.Fetch();
-
-        foreach (var (peer, link) in _links)
-        {
-            var isActive = _members.Snapshot.StandingOf(peer) == Standing.Active;
-            link.Beat(isActive && _leases.Count > 0);
-
-            if (!isActive && link.IsIdle && Effects.AwakeNow - link.Incoming.HeardAt > LeaseState.PauseTime)
-            {
-                _links.Remove(peer);
-            }
-        }
-
+        _links.Beat(hasLeases: _leases.Count > 0);
         Flush();
     }
 
-    /// <summary>Has all leases take a step with what is known now.</summary>
-    private void StepAll(bool isNews)
+    /// <summary>Reads what is known now, and has the leases take a step that it concerns.</summary>
+    private void Refresh(bool isNews)
     {
         _lists.ReadOffers(View);
-        _members = new LeaseMembers(Member, View, _lists, _members);
+        var earlier = _members;
+        _members = new LeaseMembers(Member, View, _lists, earlier);
+        var concernsAll = isNews || !_members.TryContinue(earlier);
         LeaseChecks.CheckGuarantees(Member, View);
-
-        foreach (var (peer, link) in _links)
-        {
-            link.UpdateOffer(_members.Snapshot.GetMetadata(peer).Offer);
-        }
+        _links.Update(_members.Snapshot);
 
         foreach (var lease in _leases.Values.ToList())
         {
             var hasOthers = lease.See(_members);
-            Step(lease, Event.Tick, isNews || hasOthers);
+
+            if (concernsAll || hasOthers || !lease.IsSettled)
+            {
+                Step(lease, Event.Tick, isNews || hasOthers);
+            }
         }
 
         SetTimer();
@@ -364,22 +340,10 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         );
     }
 
-    private LeaseLink LinkTo(NodeIdentity peer)
-    {
-        if (!_links.TryGetValue(peer, out var link))
-        {
-            link = new LeaseLink(peer, Effects, this);
-            link.UpdateOffer(_members.Snapshot.GetMetadata(peer).Offer);
-            _links[peer] = link;
-        }
-
-        return link;
-    }
-
     /// <summary>Answers a member that has no exchange.</summary>
     private void AnswerOne(SwimMessage call)
     {
-        LinkTo(call.Sender).Incoming.HeardAt = Effects.AwakeNow;
+        _links.To(call.Sender).Incoming.HeardAt = Effects.AwakeNow;
 
         if (
             LeaseId.Parse(call.Name) is { } id

@@ -87,8 +87,7 @@ internal sealed class LeaseMarks(IExtensionEffects effects, FounderInquiries inq
     /// Only a voter keeps a mark in use whatever others mark. Any other member leaves the claim to the voters of its side. Those may be
     /// waiting for an older process, which would in turn wait for this member's mark.
     /// </summary>
-    private static bool IsVoter(KeptLease lease) =>
-        lease.State.Electorate?.Value.Voters.Members.Contains(lease.State.Self) == true;
+    private static bool IsVoter(KeptLease lease) => LeaseProtocol.isVoter(lease.State, lease.State.Self);
 
     /// <summary>
     /// Only a member that is likely to claim sets a mark. The mark of any other would hold up the oldest member of its own side while that one

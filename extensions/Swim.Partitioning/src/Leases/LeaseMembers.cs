@@ -13,12 +13,10 @@ internal sealed class LeaseMembers
     private readonly ProcessEnds _ends;
     private readonly RivalRows _rivals;
     private readonly WitnessVotes _votes;
-    private readonly Surroundings<NodeIdentity> _surroundings;
-    private readonly Surroundings<NodeIdentity>? _beforeAllHostsAreKnown;
     private readonly Dictionary<string, Chosen> _byFilter = [];
 
     // A step must see the same facts throughout, and all leases must take a step when one of them changes.
-    private readonly Dictionary<NodeIdentity, Facts> _facts = [];
+    private Dictionary<NodeIdentity, Facts> _facts = [];
 
     // Membership forgets the offer of a process when another one takes its address.
     private readonly Dictionary<NodeIdentity, Facts> _earlierFacts;
@@ -42,25 +40,21 @@ internal sealed class LeaseMembers
         // R24.2: a strict holder keeps the vote on its list while its witness fails, because no successor could put it back.
         var openVote = _votes.HasFailed && !_ends.IsStrict ? null : _votes.Open;
         NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
-        _surroundings = Describe(view.Reach.HasFlag(Reach.MayBeUnheard));
-        _beforeAllHostsAreKnown = member.IsTestHost ? Describe(mayBeUnheard: true) : null;
-
-        Surroundings<NodeIdentity> Describe(bool mayBeUnheard) =>
-            new(
-                self,
-                _ends.IsStrict,
-                hasJoined: !view.IsJoining,
-                mayBeUnheard,
-                isAlone: Snapshot.Members.Count == 0,
-                isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
-                strangers,
-                hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
-                openVote is { } witnessVote ? new(witnessVote) : null,
-                _votes.Won,
-                _rivals.IsUndecided,
-                view.Seeds.FindUnmet(Snapshot, _ends.IsStrict),
-                FactsOf
-            );
+        Surroundings = new(
+            self,
+            _ends.IsStrict,
+            hasJoined: !view.IsJoining,
+            MayBeUnheard,
+            isAlone: Snapshot.Members.Count == 0,
+            isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
+            strangers,
+            hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
+            openVote is { } witnessVote ? new(witnessVote) : null,
+            _votes.Won,
+            _rivals.IsUndecided,
+            view.Seeds.FindUnmet(Snapshot, _ends.IsStrict),
+            FactsOf
+        );
     }
 
     public SwimSnapshot<NodeIdentity> Snapshot { get; }
@@ -69,12 +63,7 @@ internal sealed class LeaseMembers
 
     public ITestHost? TestHost => _member.TestHost;
 
-    /// <summary>
-    /// A test host has a short <c>SettleTime</c>, which a busy machine can outlast. But its test cluster knows which other hosts run. So it begins no lease
-    /// until it knows the jobs of them all, and of two hosts that begin one, the later always knows of the earlier.
-    /// </summary>
-    public Surroundings<NodeIdentity> Surroundings =>
-        _member.TestHost?.KnowsAllHosts(Snapshot) == false ? _beforeAllHostsAreKnown! : _surroundings;
+    public Surroundings<NodeIdentity> Surroundings { get; }
 
     public RivalRead Rivals { get; }
 
@@ -90,7 +79,29 @@ internal sealed class LeaseMembers
         || !_rivals.Read().IsSameAs(Rivals)
         || _rivals.IsUndecided != Surroundings.IsWitnessUndecided
         || Census.IsOutdated
-        || _facts.Any(known => Read(known.Key) != known.Value);
+        || HasOtherFactsThan(_facts);
+
+    /// <summary>
+    /// Returns whether all is as before that a lease with a holder reads, besides its candidates. If so, this instance also watches the processes
+    /// that the earlier one has watched, because those leases take no step that would read them again.
+    /// </summary>
+    public bool TryContinue(LeaseMembers earlier)
+    {
+        if (
+            Surroundings.Self != earlier.Surroundings.Self
+            || Surroundings.HasJoined != earlier.Surroundings.HasJoined
+            || _votes != earlier._votes
+            || StoredMarksVersion != earlier.StoredMarksVersion
+            || !Rivals.IsSameAs(earlier.Rivals)
+            || HasOtherFactsThan(earlier._facts)
+        )
+        {
+            return false;
+        }
+
+        _facts = earlier._facts;
+        return true;
+    }
 
     /// <summary>The active members that have the job and match its filter, the oldest first. Most leases share one array.</summary>
     public NodeIdentity[] CandidatesOf(LeaseSettings lease)
@@ -101,17 +112,26 @@ internal sealed class LeaseMembers
             _byFilter[lease.FilterKey] = chosen;
         }
 
-        return Array.TrueForAll(chosen.Members, HasJob)
-            ? chosen.Identities
-            : [.. chosen.Members.Where(HasJob).Select(member => member.Identity)];
+        foreach (var member in chosen.Members)
+        {
+            if (!HasJob(member, lease))
+            {
+                return FindWithJob(chosen, lease);
+            }
+        }
 
-        bool HasJob((NodeIdentity Identity, MemberMetadata Metadata) member) =>
-            (member.Identity == Snapshot.Identity || _lists.MayHave(member.Identity, lease.Id))
-            && (
-                lease.Tag is null
-                || member.Metadata.Tags.GetValueOrDefault(lease.Tag) is null or LeaseSettings.TagValue
-            );
+        return chosen.Identities;
     }
+
+    private NodeIdentity[] FindWithJob(Chosen chosen, LeaseSettings lease) =>
+        [.. from member in chosen.Members where HasJob(member, lease) select member.Identity];
+
+    private bool HasJob((NodeIdentity Identity, MemberMetadata Metadata) member, LeaseSettings lease) =>
+        (member.Identity == Surroundings.Self || _lists.MayHave(member.Identity, lease.Id))
+        && (
+            lease.Tag is null
+            || member.Metadata.Tags.GetValueOrDefault(lease.Tag) is null or LeaseSettings.TagValue
+        );
 
     private Chosen Choose(MemberFilter filter)
     {
@@ -125,6 +145,16 @@ internal sealed class LeaseMembers
         ];
         return new Chosen(members, Array.ConvertAll(members, member => member.Identity));
     }
+
+    /// <summary>
+    /// A test host has a short <c>SettleTime</c>, which a busy machine can outlast. But its test cluster knows which other hosts run. So it begins no lease
+    /// until it knows the jobs of them all, and of two hosts that begin one, the later always knows of the earlier.
+    /// </summary>
+    private bool MayBeUnheard() =>
+        _view.Reach.HasFlag(Reach.MayBeUnheard) || _member.TestHost?.KnowsAllHosts(Snapshot) == false;
+
+    private bool HasOtherFactsThan(Dictionary<NodeIdentity, Facts> facts) =>
+        facts.Any(known => Read(known.Key) != known.Value);
 
     private bool IsSuspected(NodeIdentity process) =>
         Snapshot.TryGetMember(process, out var record)

@@ -81,6 +81,9 @@ public sealed class SwimKeyedWorkerOptions
             MaxPartitionTime = MaxPartitionTime,
         };
 
+    /// <inheritdoc cref="ClusterJobOptions.LeaseObserver"/>
+    internal Core.Leases.LeaseObserver<NodeIdentity>? LeaseObserver { get; set; }
+
     /// <summary>R22.14: the settings of the lease of one group of keys. The number after the last group is that of the readers.</summary>
     internal LeaseSettings LeaseSettingsOf(int group) =>
         OfJob.LeaseSettingsOf(
@@ -88,6 +91,7 @@ public sealed class SwimKeyedWorkerOptions
         ) with
         {
             IsOfJob = false,
+            Observer = LeaseObserver,
         };
 
     /// <summary>Makes a copy for an isolated test host, which begins its workers soon.</summary>

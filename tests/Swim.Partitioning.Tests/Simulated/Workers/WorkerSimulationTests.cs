@@ -3,10 +3,7 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// <summary>R22.14: keyed workers in the fault simulation.</summary>
 public sealed class WorkerSimulationTests() : SimulationTests(Simulator, FixedSeeds.Workers)
 {
-    private static readonly Simulator Simulator = new(run => new WorkerWorkload(run))
-    {
-        Adapt = WorkerWorkload.WithFewInstances,
-    };
+    private static readonly Simulator Simulator = new(run => new WorkerWorkload(run));
 
     [Fact]
     [Trait("Tier", "Slow")]

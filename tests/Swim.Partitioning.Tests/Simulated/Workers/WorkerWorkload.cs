@@ -35,13 +35,6 @@ internal sealed class WorkerWorkload : Workload
     public override IEnumerable<Floor> Floors =>
         [new("runs of workers", _workers.History.Count, LeastMean: 5)];
 
-    /// <summary>Dozens of instances with 256 leases each would make one run take minutes.</summary>
-    public static Scenario WithFewInstances(Scenario scenario) =>
-        scenario with
-        {
-            Faults = [.. scenario.Faults.Where(one => one.Kind != LifecycleFaults.MassScaleIn)],
-        };
-
     public override void Attach(VirtualProcess process) => _workers.Attach(process);
 
     public override void Work()

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Microsoft.FSharp.Core;
 using Swim.Core.Leases;
@@ -89,10 +91,10 @@ internal static class ExchangeCodec
 
             foreach (var one in reply.Replies)
             {
-                writer.WriteOptional(
-                    one is null ? null : FSharpOption<Reply<NodeIdentity>>.Some(one),
-                    writer.Write
-                );
+                if (writer.WritePresence(one))
+                {
+                    writer.Write(one);
+                }
             }
         });
 
@@ -102,7 +104,7 @@ internal static class ExchangeCodec
             reader => new ExchangeReply(
                 reader.ReadBoolean(),
                 reader.ReadIds(),
-                reader.ReadAll(MaxRequests, () => reader.ReadOptional(reader.ReadReply)?.Value)
+                reader.ReadAll(MaxRequests, () => reader.ReadBoolean() ? reader.ReadReply() : null)
             )
         );
 
@@ -140,7 +142,15 @@ internal static class ExchangeCodec
             Write(lease.Kind);
         }
 
-        public void Write(IReadOnlyCollection<LeaseId> leases) => WriteAll(leases, Write);
+        public void Write(IReadOnlyCollection<LeaseId> leases)
+        {
+            Write7BitEncodedInt(leases.Count);
+
+            foreach (var lease in leases)
+            {
+                Write(lease);
+            }
+        }
 
         public void Write(Request<NodeIdentity> request)
         {
@@ -148,7 +158,7 @@ internal static class ExchangeCodec
             Write7BitEncodedInt64(request.Number);
             Write7BitEncodedInt64(request.PromiseTime);
             Write(request.News);
-            WriteOptional(request.Successor, Write);
+            WriteOptional(request.Successor);
             Write7BitEncodedInt64(request.Released);
         }
 
@@ -156,26 +166,43 @@ internal static class ExchangeCodec
         {
             Write(reply.IsGranted);
             Write7BitEncodedInt64(reply.HighestNumber);
-            WriteOptional(reply.SinceHolder, Write7BitEncodedInt64);
+            WriteOptional(reply.SinceHolder);
             Write(reply.IsRunning);
             Write(reply.News);
         }
 
-        public void WriteOptional<T>(FSharpOption<T>? option, Action<T> write)
+        /// <summary>Writes and returns whether an optional field has a value.</summary>
+        public bool WritePresence([NotNullWhen(true)] object? value)
         {
-            Write(option is not null);
+            Write(value is not null);
+            return value is not null;
+        }
 
-            if (option is not null)
+        private void WriteOptional(FSharpOption<long>? number)
+        {
+            if (WritePresence(number))
             {
-                write(option.Value);
+                Write7BitEncodedInt64(number.Value);
+            }
+        }
+
+        private void WriteOptional(FSharpOption<NodeIdentity>? identity)
+        {
+            if (WritePresence(identity))
+            {
+                Write(identity.Value);
             }
         }
 
         private void Write(News<NodeIdentity> news)
         {
-            WriteOptional(news.Electorate, Write);
-            WriteAll(news.Left, Write);
-            WriteAll(news.Ended, Write);
+            if (WritePresence(news.Electorate))
+            {
+                Write(news.Electorate.Value);
+            }
+
+            Write(news.Left);
+            Write(news.Ended);
             var json = news.Progress?.Value is JobProgress progress
                 ? JsonSerializer.SerializeToUtf8Bytes(progress, LeaseJson.Default.JobProgress)
                 : [];
@@ -190,42 +217,53 @@ internal static class ExchangeCodec
             Write7BitEncodedInt64(electorate.Number);
             Write7BitEncodedInt(electorate.Change);
             Write(electorate.Voters);
-            WriteOptional(electorate.Previous, Write);
+
+            if (WritePresence(electorate.Previous))
+            {
+                Write(electorate.Previous.Value);
+            }
         }
 
         private void Write(LeaseVoters<NodeIdentity> voters)
         {
-            WriteAll(voters.Members, Write);
-            WriteOptional(voters.Tiebreaker, Write);
-            WriteOptional(voters.WitnessVote, Write7BitEncodedInt64);
+            Write(voters.Members);
+            WriteOptional(voters.Tiebreaker);
+            WriteOptional(voters.WitnessVote);
         }
 
         /// <summary>An identity is written once in a message, and is an index from then on.</summary>
         private void Write(NodeIdentity identity)
         {
-            var isNew = _indexes.TryAdd(identity, _indexes.Count);
-            Write7BitEncodedInt(_indexes[identity]);
-
-            if (isNew)
+            if (_indexes.TryGetValue(identity, out var index))
             {
-                Write(identity.ToString());
+                Write7BitEncodedInt(index);
+                return;
             }
+
+            Write7BitEncodedInt(_indexes.Count);
+            Write(identity.ToString());
+            _indexes.Add(identity, _indexes.Count);
         }
 
-        private void WriteAll<T>(IReadOnlyCollection<T> items, Action<T> write)
+        private void Write(NodeIdentity[] members)
         {
-            Write7BitEncodedInt(items.Count);
+            Write7BitEncodedInt(members.Length);
 
-            foreach (var item in items)
+            foreach (var member in members)
             {
-                write(item);
+                Write(member);
             }
         }
     }
 
     private sealed class Reader(Stream stream) : BinaryReader(stream)
     {
+        // The leases of one holder mostly have the same voters, and a joint electorate has two lists.
+        private const int RememberedLists = 4;
+
         private readonly List<NodeIdentity> _identities = [];
+        private readonly List<NodeIdentity> _members = [];
+        private readonly Queue<NodeIdentity[]> _lists = [];
 
         public LeaseId ReadId() => new(ReadUInt64(), ReadUInt64());
 
@@ -239,21 +277,12 @@ internal static class ExchangeCodec
                 Read7BitEncodedInt64(),
                 Read7BitEncodedInt64(),
                 ReadNews(),
-                ReadOptional(ReadIdentity),
+                ReadOptionalIdentity(),
                 Read7BitEncodedInt64()
             );
 
         public Reply<NodeIdentity> ReadReply() =>
-            new(
-                ReadBoolean(),
-                Read7BitEncodedInt64(),
-                ReadOptional(Read7BitEncodedInt64),
-                ReadBoolean(),
-                ReadNews()
-            );
-
-        public FSharpOption<T>? ReadOptional<T>(Func<T> read) =>
-            ReadBoolean() ? FSharpOption<T>.Some(read()) : null;
+            new(ReadBoolean(), Read7BitEncodedInt64(), ReadOptionalNumber(), ReadBoolean(), ReadNews());
 
         public T[] ReadAll<T>(int most, Func<T> read)
         {
@@ -275,22 +304,70 @@ internal static class ExchangeCodec
                 ? count
                 : throw new FormatException();
 
+        private FSharpOption<long>? ReadOptionalNumber() =>
+            ReadBoolean() ? new(Read7BitEncodedInt64()) : null;
+
+        private FSharpOption<NodeIdentity>? ReadOptionalIdentity() =>
+            ReadBoolean() ? new(ReadIdentity()) : null;
+
         private News<NodeIdentity> ReadNews() =>
-            new(ReadOptional(ReadElectorate), ReadMembers(), ReadMembers(), ReadProgress(), ReadBoolean());
+            new(
+                ReadBoolean() ? new(ReadElectorate()) : null,
+                ReadMembers(),
+                ReadMembers(),
+                ReadProgress(),
+                ReadBoolean()
+            );
 
         private FSharpOption<ILeaseProgress>? ReadProgress() =>
-            LeaseJson.Read(ReadBytes(ReadCount(MaxProgressSize)), LeaseJson.Default.JobProgress)
-                is { } progress
+            ReadBytes(ReadCount(MaxProgressSize)) is [_, ..] json
+            && LeaseJson.Read(json, LeaseJson.Default.JobProgress) is { } progress
                 ? FSharpOption<ILeaseProgress>.Some(progress)
                 : null;
 
         private LeaseElectorate<NodeIdentity> ReadElectorate() =>
-            new(Read7BitEncodedInt64(), Read7BitEncodedInt(), ReadVoters(), ReadOptional(ReadVoters));
+            new(
+                Read7BitEncodedInt64(),
+                Read7BitEncodedInt(),
+                ReadVoters(),
+                ReadBoolean() ? new(ReadVoters()) : null
+            );
 
         private LeaseVoters<NodeIdentity> ReadVoters() =>
-            new(ReadMembers(), ReadOptional(ReadIdentity), ReadOptional(Read7BitEncodedInt64));
+            new(ReadMembers(), ReadOptionalIdentity(), ReadOptionalNumber());
 
-        private NodeIdentity[] ReadMembers() => ReadAll(MaxMembers, ReadIdentity);
+        /// <summary>Equal lists in a message share one array, because no step changes a list.</summary>
+        private NodeIdentity[] ReadMembers()
+        {
+            _members.Clear();
+
+            for (var count = ReadCount(MaxMembers); count > 0; count--)
+            {
+                _members.Add(ReadIdentity());
+            }
+
+            return _members.Count == 0 ? [] : Share(CollectionsMarshal.AsSpan(_members));
+        }
+
+        private NodeIdentity[] Share(ReadOnlySpan<NodeIdentity> members)
+        {
+            foreach (var known in _lists)
+            {
+                if (members.SequenceEqual(known))
+                {
+                    return known;
+                }
+            }
+
+            if (_lists.Count == RememberedLists)
+            {
+                _lists.Dequeue();
+            }
+
+            var list = members.ToArray();
+            _lists.Enqueue(list);
+            return list;
+        }
 
         private NodeIdentity ReadIdentity()
         {
