@@ -60,13 +60,16 @@ public sealed class BoundTests
         "SecondLevel.cs: reading",
         "SwimService.Stopping.cs: Task.WhenAll(_databases.Select(one=>one.DisposeAsync().AsTask()))",
         "NodeMessenger.Transmitting.cs: ending",
+        "TestWaits.cs: advance()",
         "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",
         // It has completed.
         "Extension.cs: ended.GetAwaiter().GetResult()",
         "ReadinessCheck.cs: run",
+        "SwimTestCluster.cs: task",
         "TestTime.cs: Task.CompletedTask",
         // A background operation holds up neither its extension nor the member.
         "Extension.cs: operation()",
+        "TestWaits.cs: wait.Task",
         // No run begins beside one that does not end. That is logged, and the host does not wait for it.
         "JobLock.cs: Handle.DisposeAsync()",
         "GroupWorkers.cs: work",

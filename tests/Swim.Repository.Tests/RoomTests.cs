@@ -86,6 +86,7 @@ public sealed class RoomTests
             "Options",
             "Scheduling",
             "Sharing",
+            "Sockets.TestTraffic",
             "Telemetry",
             "Threading.LockOrder",
             "Threading.LockRank",

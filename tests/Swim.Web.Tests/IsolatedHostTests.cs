@@ -1,5 +1,9 @@
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Web.Tests;
 
@@ -30,5 +34,45 @@ public sealed class IsolatedHostTests
             await host.StartAsync(Deadline.Token).Within("the host starts");
             return host;
         }
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_hub_call_behind_a_split_is_named_in_a_warning_and_ends_when_the_clock_runs()
+    {
+        var (clock, minute) = (new FakeTimeProvider(), TimeSpan.FromMinutes(1));
+        var cluster = new SwimTestCluster { AdvanceClock = clock.Advance };
+        await using var first = await StartAsync();
+        await using var second = await StartAsync();
+        await using var client = new HubConnectionBuilder().WithUrl($"{first.Url}/rooms").Build();
+        await cluster.AdvanceAsync(TimeSpan.FromSeconds(10), Deadline.Token);
+        await client.StartAsync(Deadline.Token);
+        await client.InvokeAsync(nameof(Rooms.Join), "before", Deadline.Token);
+
+        cluster.Split([second.Services]);
+        cluster.Members.Waits.Patience = TimeSpan.FromMilliseconds(30);
+        var joining = client.InvokeAsync(nameof(Rooms.Join), "after", Deadline.Token);
+
+        await Deadline.UntilAsync(
+            () => first.Log.GetSnapshot().Any(entry => entry.Message.Contains("and a hub's wait")),
+            () => "the log names the wait"
+        );
+        await cluster.AdvanceUntilAsync(joining, minute, Deadline.Token);
+        await cluster.CrashAsync(first.Services, Deadline.Token);
+        await cluster.CrashAsync(second.Services, Deadline.Token);
+
+        Task<TestWebHost> StartAsync()
+        {
+            var host = new TestWebHost();
+            host.Builder.Services.AddSingleton<TimeProvider>(clock).IsolateSwim(cluster).AddSwim();
+            host.Builder.Services.AddSignalR().AddSwim();
+            host.App.MapHub<Rooms>("/rooms");
+            return host.StartedAsync();
+        }
+    }
+
+    private sealed class Rooms : Hub
+    {
+        public Task Join(string room) => Groups.AddToGroupAsync(Context.ConnectionId, room);
     }
 }

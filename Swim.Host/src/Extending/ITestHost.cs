@@ -5,6 +5,9 @@ namespace Swim.Host;
 /// <summary>What a test cluster knows beyond the member of one of its hosts. Any thread may use it.</summary>
 internal interface ITestHost
 {
+    /// <summary>The account of what the members of the test cluster send to each other.</summary>
+    TestTraffic Traffic { get; }
+
     /// <summary>Whether the test has put that member on another side of a split.</summary>
     bool IsSeparatedFrom(IPEndPoint other);
 
@@ -13,6 +16,12 @@ internal interface ITestHost
 
     /// <summary>Notes that the member has work which begins only when time passes, so that a clock that stands still is worth a warning.</summary>
     void NeedTime();
+
+    /// <summary>Notes that the application waits for something that may come only when time passes, such as the timeout of a silent member.</summary>
+    /// <param name="wait">The task that ends the wait.</param>
+    /// <param name="what">Names the wait in a sentence, as "a request for a rate limit" does.</param>
+    /// <param name="isBrief">Whether it has a time limit and needs no code of the application, so that the clock should move once the members are idle.</param>
+    void NoteWait(Task wait, string what, bool isBrief);
 
     /// <summary>Has the test's clock wait for code of the application, until <see cref="ReleaseClock"/> or for two seconds.</summary>
     /// <param name="work">Any object that stands for that code.</param>

@@ -28,6 +28,7 @@ internal sealed class StartupWait(IExtensionEffects effects, TimeSpan longest)
 
         var own = new TaskCompletionSource();
         effects.When(_ended.Task, _ => effects.Defer(own.SetResult));
+        effects.Member.TestHost?.NoteWait(own.Task, "a wait for the start of a feature", isBrief: true);
         return own.Task;
     }
 

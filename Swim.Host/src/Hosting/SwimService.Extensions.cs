@@ -34,7 +34,7 @@ internal sealed partial class SwimService
         {
             return _context ??= new MemberContext(setup, HostStart)
             {
-                TestHost = Isolation?.MemberOf(name, CrashAsync),
+                TestHost = Isolation?.MemberOf(name, setup.Clock, CrashAsync),
                 TagEditing = editor => EditTagsAsync(editor, CancellationToken.None),
             };
         }

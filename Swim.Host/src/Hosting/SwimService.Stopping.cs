@@ -46,7 +46,7 @@ internal sealed partial class SwimService : IStoppingHost
         if (Running is { } node)
         {
             Running = null;
-            node.TestControls!.ClosePorts();
+            node.TestControls.ClosePorts();
             await node.Stop.CrashAsync(cancellationToken).ConfigureAwait(false);
             await EndHandlersAsync().ConfigureAwait(false);
         }

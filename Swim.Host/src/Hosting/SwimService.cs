@@ -123,6 +123,7 @@ internal sealed partial class SwimService(
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
+        Isolation?.ThrowIfCrashed();
         HostStart.Begin();
         AttachExtensions();
         return Task.CompletedTask;

@@ -82,7 +82,11 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
     public bool IsTestHost => TestHost is not null;
 
-    public ITestHost? TestHost { get; init; }
+    public ITestHost? TestHost
+    {
+        get => Messenger.TestHost;
+        init => Messenger.TestHost = value;
+    }
 
     /// <summary>Publishes the tags of a service with a new editor; null for a node without a service.</summary>
     public Func<TagEditor, Task>? TagEditing { get; init; }

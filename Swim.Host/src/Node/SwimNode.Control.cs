@@ -63,7 +63,7 @@ public sealed partial class SwimNode : ISwimControl
                 cancellationToken
             )
             .ConfigureAwait(false);
-        return await ended.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return await NoteWait(ended.Task.WaitAsync(cancellationToken), "a join").ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

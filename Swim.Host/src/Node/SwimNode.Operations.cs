@@ -29,7 +29,9 @@ public sealed partial class SwimNode
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
-        Life.HasState ? Task.CompletedTask : (_rejoined ?? _fetched).WaitAsync(cancellationToken);
+        Life.HasState
+            ? Task.CompletedTask
+            : NoteWait((_rejoined ?? _fetched).WaitAsync(cancellationToken), "a wait for the join");
 
     /// <summary>
     /// Yields membership events, such as a member joining or failing. The first item has no event, and
@@ -157,6 +159,14 @@ public sealed partial class SwimNode
         }
 
         return _loop.InvokeAsync(() => Instance.SetConfig(config), cancellationToken);
+    }
+
+    /// <inheritdoc cref="ITestHost.NoteWait"/>
+    private T NoteWait<T>(T wait, string what)
+        where T : Task
+    {
+        Context.TestHost?.NoteWait(wait, what, isBrief: false);
+        return wait;
     }
 
     private void Rejoin()

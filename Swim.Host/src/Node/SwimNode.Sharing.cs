@@ -227,7 +227,10 @@ public sealed partial class SwimNode
     }
 
     private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>
-        StateWrites.RunAsync(_loop, _parts, write, cancellationToken);
+        NoteWait(
+            StateWrites.RunAsync(_loop, _parts, write, cancellationToken),
+            "a write to the shared state"
+        );
 
     private async IAsyncEnumerable<QueryAnswer> AskAsync(
         ReadOnlyMemory<byte> query,
@@ -241,6 +244,8 @@ public sealed partial class SwimNode
             .InvokeAsync(() => _parts.Asking.Ask(query, answer => Pool.Guard(Deliver, answer)), stop)
             .ConfigureAwait(false);
         using var ending = _loop.Stopping.Register(() => answers.Writer.TryWrite(null));
+        var ended = new TaskCompletionSource();
+        _ = NoteWait(ended.Task, "a query");
 
         try
         {
@@ -251,6 +256,7 @@ public sealed partial class SwimNode
         }
         finally
         {
+            ended.SetResult();
             _loop.Post(() => _parts.Asking.End(number));
         }
     }

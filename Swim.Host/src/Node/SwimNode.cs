@@ -16,6 +16,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     private readonly AssembledMember _parts;
     private readonly NodeReaders _readers;
     private readonly RecordingFiles _recording;
+    private TestControls? _testControls;
 
     private SwimNode(SwimNodeOptions options, InstanceMaker create)
     {
@@ -33,7 +34,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         var clock = new MemberClock(options.TimeProvider.GetUtcNow());
         var telemetry = new NodeTelemetry(options.MeterFactory, options.NodeName, clock);
         _loop = new NodeLoop(options, telemetry);
-        TestControls = Context.TestHost is { } test ? new(_loop, messenger, test) : null;
+        _testControls = Context.TestHost is { } test ? new(_loop, messenger, test) : null;
         _readers = new NodeReaders(options.EventQueueCapacity, telemetry);
 
         try
@@ -202,14 +203,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// <summary>While true the node neither sends nor receives, as on a network that is down. For tests.</summary>
     internal bool IsCutOff
     {
-        get => _loop.Packets.IsCutOff;
-        set
-        {
-            _loop.Packets.IsCutOff = value;
-            _loop.Streams?.CutOff(value);
-            using var scope = Context.Messenger.Driver.Enter();
-            scope.Messenger.Connections.CloseWhere(_ => value);
-        }
+        get => _testControls?.IsCutOff == true;
+        set => TestControls.IsCutOff = value;
     }
 
     /// <inheritdoc cref="AssembledMember.ReadReadiness"/>
@@ -230,8 +225,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
     internal MemberStop Stop { get; }
 
-    /// <summary>Null unless the node belongs to a test host.</summary>
-    internal TestControls? TestControls { get; }
+    /// <summary>A node that belongs to no test host gets them when a test first cuts it off.</summary>
+    internal TestControls TestControls => _testControls ??= new(_loop, Context.Messenger.Driver, host: null);
 
     /// <summary>Whether its metadata has all that its features and subscriptions offer now.</summary>
     internal bool HasPublishedOffer => _parts.MessengerFeed.HasPublished(Context.Messenger.Driver.Offer);

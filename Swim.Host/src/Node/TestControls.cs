@@ -1,18 +1,34 @@
+using System.Net;
+
 namespace Swim.Host;
 
-/// <summary>What a test cluster does to a node: it splits the node's network, waits until the node has nothing to do, and crashes it.</summary>
+/// <summary>What a test does to a node: it cuts the node off or splits its network, waits until the node has nothing to do, and crashes it.</summary>
 internal sealed class TestControls
 {
     private readonly NodeLoop _loop;
     private readonly MessengerDriver _messenger;
-    private readonly ITestHost _host;
+    private readonly TestNetwork _network;
 
-    /// <summary>It comes before the node starts, because a split applies to its first packet too.</summary>
-    public TestControls(NodeLoop loop, MessengerDriver messenger, ITestHost host)
+    /// <summary>That of a test host comes before the node starts, because a split applies to its first packet too.</summary>
+    /// <param name="host">Null for a node outside of a test cluster.</param>
+    public TestControls(NodeLoop loop, MessengerDriver messenger, ITestHost? host)
     {
-        (_loop, _messenger, _host) = (loop, messenger, host);
-        loop.Packets.IsSeparatedFrom = host.IsSeparatedFrom;
-        loop.Streams?.IsSeparatedFrom = host.IsSeparatedFrom;
+        (_loop, _messenger) = (loop, messenger);
+        var own = loop.Packets.LocalEndPoint;
+        _network = host is null ? new(own, new()) : new(own, host.Traffic, host.IsSeparatedFrom);
+        loop.Packets.Network = _network;
+        loop.Streams?.Network = _network;
+    }
+
+    /// <inheritdoc cref="TestNetwork.IsCutOff"/>
+    public bool IsCutOff
+    {
+        get => _network.IsCutOff;
+        set
+        {
+            _network.IsCutOff = value;
+            CloseCutConnections();
+        }
     }
 
     /// <summary>Whether its threads sleep, and no socket has anything for them. It asks in the order in which a packet passes through them.</summary>
@@ -23,13 +39,20 @@ internal sealed class TestControls
         && _loop.Sockets.IsIdle()
         && _loop.IsAsleep;
 
-    /// <summary>Closes the connections to the other sides of a split, as their timeouts would. That is no sign of an end, because no port is reported as closed.</summary>
-    public void CloseSeparatedConnections()
+    /// <summary>The time until its next timer of membership, if it <see cref="IsIdle"/>.</summary>
+    public TimeSpan SleepTime => _loop.SleepTime;
+
+    /// <summary>Whether that member cannot answer it, because of a fault of the test or because that member has ended.</summary>
+    public bool GetsNoAnswerFrom(IPEndPoint other) =>
+        !_network.Reaches(other) || _network.Traffic.HasEnded(other);
+
+    /// <summary>Closes the connections to the members that it no longer reaches, as their timeouts would. That is no sign of an end, because no port is reported as closed.</summary>
+    public void CloseCutConnections()
     {
-        _loop.Streams?.CutOff(false);
+        _loop.Streams?.CloseCutConnections();
         using var scope = _messenger.Enter();
         scope.Messenger.Connections.CloseWhere(connection =>
-            connection.Channel is { } channel && _host.IsSeparatedFrom(channel.Peer.Identity.EndPoint)
+            connection.Channel is { } channel ? !_network.Reaches(channel.Peer.Identity.EndPoint) : IsCutOff
         );
     }
 

@@ -60,8 +60,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     public Task Providers { get; private set; } = Task.CompletedTask;
 
     public CancellationToken Stopping => _stopping.Token;
-
     public bool IsAsleep => _alarm.IsAsleep;
+    public TimeSpan SleepTime => new(_alarm.DueAt - Ticks);
 
     private long Ticks => _options.TimeProvider.GetElapsedTime(_startedAt).Ticks;
 
@@ -217,9 +217,9 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
     private void CheckPorts(CheckPortsClosed check, Action<object?> ended)
     {
-        if (check.EndPoints.Any(other => Packets.IsSeparatedFrom?.Invoke(other) == true))
+        if (Packets.Network?.ArePortsClosed(check.EndPoints) is { } areClosed)
         {
-            Post(() => ended(false));
+            Post(() => ended(areClosed));
             return;
         }
 

@@ -29,7 +29,6 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
     private readonly IncomingLimits _limits = new(settings, telemetry);
     private readonly List<TcpLink> _links = [];
     private TimeSpan _acceptAt;
-    private bool _isCutOff;
     private bool _isDisposed;
 
     /// <summary>Called when frames or failures wait.</summary>
@@ -50,8 +49,8 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
     /// <summary>Waits for sockets, and leaves those in the lists that are ready. Tests replace it.</summary>
     public Action<List<Socket>, List<Socket>, List<Socket>, TimeSpan> Select { get; init; } = Socket.Select;
 
-    /// <summary>Tells to which members no connection opens, because a test has split the network; null outside of a test cluster.</summary>
-    public Predicate<IPEndPoint>? IsSeparatedFrom { get; set; }
+    /// <summary>Null unless a test controls the member's network.</summary>
+    public TestNetwork? Network { get; set; }
 
     public bool HasQueued => !_frames.IsEmpty || !_failures.IsEmpty;
 
@@ -72,15 +71,12 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
             );
     }
 
-    public bool Reaches(IPEndPoint member) => !_isCutOff && IsSeparatedFrom?.Invoke(member) != true;
-
-    /// <summary>While cut off all connections are closed, none is accepted, and each frame fails. Connections across a split are closed either way.</summary>
-    public void CutOff(bool isCutOff)
+    /// <summary>Closes the connections that its <see cref="Network"/> no longer passes. Across a split, the end that has dialed does that.</summary>
+    public void CloseCutConnections()
     {
         using var scope = _lock.EnterScope();
-        _isCutOff = isCutOff;
         _links
-            .FindAll(link => link.IsIncoming ? isCutOff : !Reaches(link.Remote))
+            .FindAll(link => link.IsIncoming ? Network!.IsCutOff : !Network!.Reaches(link.Remote))
             .ForEach(link => Close(link.Connection));
     }
 
@@ -191,7 +187,7 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         {
             // A socket is closed only when the wait for it has ended.
             Wake();
-            CutOff(true);
+            _links.ForEach(link => link.Connection.Close());
             _isDisposed = true;
             _sockets.Listener.Dispose();
             _sockets.Wake.Dispose();
@@ -298,16 +294,17 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
             socket = _sockets.Listener.Accept();
             (socket.Blocking, socket.NoDelay) = (false, true);
             var remote = (IPEndPoint)socket.RemoteEndPoint!;
+            Network?.Accepted(socket, remote);
 
             if (Screen?.Admits(remote, Now) == false)
             {
                 telemetry.StreamRefused(StreamRefusal.OutsideNetworks);
             }
-            else if (_limits.TryMakeRoom(_links, remote.Address, End) && !_isCutOff)
+            else if (_limits.TryMakeRoom(_links, remote.Address, End) && Network?.IsCutOff != true)
             {
                 var connection = new StreamConnection(settings, isIncoming: true, Now);
                 connection.IsNarrow = NarrowSockets.IsNarrow(socket);
-                _links.Add(new TcpLink(connection, remote, telemetry) { Socket = socket });
+                _links.Add(new TcpLink(connection, remote, telemetry, Network) { Socket = socket });
                 socket = null;
             }
 
@@ -339,18 +336,18 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         {
             telemetry.StreamRefused(StreamRefusal.SendQueueFull);
         }
-        else if (IsSeparatedFrom?.Invoke(remote) == true)
+        else if (Network?.Reaches(remote) == false)
         {
-            DialFailed?.Invoke(new(member, use.Purpose, IsRefusal: false, "the test has split the network"));
+            DialFailed?.Invoke(new(member, use.Purpose, IsRefusal: false, "a test has cut the network"));
         }
-        else if (open is null && !_isCutOff)
+        else if (open is null && !_isDisposed)
         {
             var connection = new StreamConnection(settings, isIncoming: false, Now)
             {
                 IsForTrial = use.IsForTrial,
                 IsNarrow = use.IsNarrow,
             };
-            open = new TcpLink(connection, remote, telemetry) { ConnectBy = Now + settings.ConnectTimeout };
+            open = new(connection, remote, telemetry, Network) { ConnectBy = Now + settings.ConnectTimeout };
             _links.Add(open);
         }
 

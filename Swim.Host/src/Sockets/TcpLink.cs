@@ -4,7 +4,12 @@ using System.Net.Sockets;
 namespace Swim.Host;
 
 /// <summary>Moves bytes between a <see cref="StreamConnection"/> and its socket. No call waits, and any fault closes the connection.</summary>
-internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, NodeTelemetry telemetry)
+internal sealed class TcpLink(
+    StreamConnection connection,
+    IPEndPoint remote,
+    NodeTelemetry telemetry,
+    TestNetwork? network
+)
 {
     private bool _hasRead;
     private SocketError _connectError;
@@ -86,6 +91,7 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
                     NarrowSockets.Narrow(Socket);
                 }
 
+                network?.Dial(Socket, remote);
                 Socket.Connect(remote);
             }
             else if (isReady)
@@ -174,6 +180,7 @@ internal sealed class TcpLink(StreamConnection connection, IPEndPoint remote, No
         if (count > 0)
         {
             telemetry.StreamBytes(count, isSent);
+            network?.Traffic.CountBytes(Socket!, count, isSent);
         }
         else if (error != SocketError.WouldBlock)
         {

@@ -78,11 +78,10 @@ internal sealed class UdpTransport : IDisposable
         }
     }
 
-    /// <summary>While true nothing is sent, and datagrams that arrive are dropped: a network that is down.</summary>
-    public bool IsCutOff { get; set; }
+    /// <summary>Null unless a test controls the member's network.</summary>
+    public TestNetwork? Network { get; set; }
 
-    /// <summary>Tells to which members nothing is sent, because a test has split the network; null outside of a test cluster.</summary>
-    public Predicate<IPEndPoint>? IsSeparatedFrom { get; set; }
+    private bool IsCutOff => Network?.IsCutOff == true;
 
     /// <summary>Sets the source address of a socket that listens at all; null leaves it to the system, as is all that others than Linux can do.</summary>
     public void SendFrom(IPAddress? address) =>
@@ -101,6 +100,8 @@ internal sealed class UdpTransport : IDisposable
 
         while (!_isDisposed)
         {
+            var length = 0;
+
             try
             {
                 // Elsewhere, closing a socket does not end a call that waits for a datagram.
@@ -109,7 +110,7 @@ internal sealed class UdpTransport : IDisposable
                     continue;
                 }
 
-                var length = _socket.ReceiveFrom(buffer, SocketFlags.None, from);
+                length = _socket.ReceiveFrom(buffer, SocketFlags.None, from);
 
                 if (!IsCutOff && !_isDisposed)
                 {
@@ -126,9 +127,11 @@ internal sealed class UdpTransport : IDisposable
             catch (SocketException exception) when (exception.SocketErrorCode == SocketError.MessageSize)
             {
                 // Windows reports a datagram that is too long for the buffer, where other systems truncate it. It counts the same.
+                length = buffer.Length;
+
                 if (!IsCutOff)
                 {
-                    _telemetry.Received(buffer.Length);
+                    _telemetry.Received(length);
                     _telemetry.Refused(SwimError.DataTooBig);
                 }
             }
@@ -138,6 +141,9 @@ internal sealed class UdpTransport : IDisposable
             }
 
             arrived();
+
+            // The check of a port sends an empty datagram, which is not counted.
+            Network?.Traffic.CountDatagrams(LocalEndPoint, length > 0 ? -1 : 0);
         }
     }
 
@@ -150,8 +156,9 @@ internal sealed class UdpTransport : IDisposable
             {
                 _telemetry.SendFailed();
             }
-            else if (!IsCutOff && IsSeparatedFrom?.Invoke(destination.EndPoint) != true)
+            else if (Network?.Reaches(destination.EndPoint) != false)
             {
+                Network?.Traffic.CountDatagrams(destination.EndPoint, 1);
                 var from = _source?.IsIPv4 == destination.IsIPv4 ? _source.Value.Message : null;
 
                 if (isNewFlow)
@@ -172,6 +179,7 @@ internal sealed class UdpTransport : IDisposable
         {
             // An unreachable network or a full buffer is loss, which the protocol tolerates.
             _telemetry.SendFailed();
+            Network?.Traffic.CountDatagrams(destination.EndPoint, -1);
 
             // Not HostUnreachable, which a machine that is switched off causes too.
             return (exception as SocketException)?.SocketErrorCode
@@ -186,6 +194,7 @@ internal sealed class UdpTransport : IDisposable
 
     public void Dispose()
     {
+        Network?.End();
         _isDisposed = true;
         _socket.Dispose();
     }

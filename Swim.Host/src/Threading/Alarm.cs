@@ -21,6 +21,9 @@ internal sealed class Alarm : IDisposable
     /// <summary>Whether the thread sleeps, and has not been woken. Any thread may read it.</summary>
     public bool IsAsleep => !_event.IsSet && _isWaiting;
 
+    /// <summary>The time until which the thread has last gone to sleep. Any thread may read it.</summary>
+    public long DueAt => Volatile.Read(ref _timerAt);
+
     public void Wake() => _event.Set();
 
     /// <summary>Sleeps for that time, or until <see cref="Wake"/> is called. The caller looks for work afterwards, so no wake-up is lost.</summary>

@@ -44,9 +44,10 @@ internal sealed class OwnTimers
         return new OwnTimer(this, post, ring, other);
 
         // A test's clock rings all due timers on any thread that reads it, and that thread may hold the lock of another driver.
+        // A clock that moves at each reading would keep that thread for good, because each ringing makes the next timer due.
         void RingOrPost(object? state)
         {
-            if (LockOrder.IsAnyHeld)
+            if (LockOrder.IsAnyHeld || clock.GetUtcNow() < clock.GetUtcNow())
             {
                 post(ring);
             }

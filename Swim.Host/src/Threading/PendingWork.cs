@@ -9,8 +9,13 @@ internal sealed class PendingWork
     // The application's code may block, or wait for the very clock that waits for it.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
+    // A member's own work waits for neither, but its first compilation can take many seconds on a busy machine.
+    private static readonly TimeSpan OwnPatience = TimeSpan.FromSeconds(30);
+
     private readonly Lock _lock = new();
-    private readonly Dictionary<object, long> _begunAt = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, (long BegunAt, TimeSpan Patience)> _open = new(
+        ReferenceEqualityComparer.Instance
+    );
 
     /// <summary>Whether all work has ended, or has had its time by the real clock.</summary>
     public bool IsDone
@@ -19,17 +24,20 @@ internal sealed class PendingWork
         {
             lock (_lock)
             {
-                return _begunAt.Values.All(time => TimeProvider.System.GetElapsedTime(time) > Patience);
+                return _open.Values.All(work =>
+                    TimeProvider.System.GetElapsedTime(work.BegunAt) > work.Patience
+                );
             }
         }
     }
 
     /// <param name="work">Any object that stands for the work.</param>
-    public void Begin(object work)
+    /// <param name="isOwn">Whether it runs no code of the application.</param>
+    public void Begin(object work, bool isOwn = false)
     {
         lock (_lock)
         {
-            _begunAt.TryAdd(work, TimeProvider.System.GetTimestamp());
+            _open.TryAdd(work, (TimeProvider.System.GetTimestamp(), isOwn ? OwnPatience : Patience));
         }
     }
 
@@ -37,15 +45,15 @@ internal sealed class PendingWork
     {
         lock (_lock)
         {
-            _begunAt.Remove(work);
+            _open.Remove(work);
         }
     }
 
     /// <summary>Returns an action that does the same, and that counts as pending from now until it has run.</summary>
-    public Action Track(Action work)
+    public Action Track(Action work, bool isOwn = false)
     {
         var key = new object();
-        Begin(key);
+        Begin(key, isOwn);
 
         return () =>
         {

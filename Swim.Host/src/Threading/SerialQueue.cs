@@ -19,7 +19,7 @@ internal sealed class SerialQueue : ISerialQueue
 
     public void Post(Action work)
     {
-        _posted.Enqueue(_pending?.Track(work) ?? work);
+        _posted.Enqueue(_pending?.Track(work, isOwn: true) ?? work);
 
         if (TryBeginRunning())
         {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -65,7 +66,7 @@ public sealed class SwimTestCluster
     /// <param name="time">How much time passes. With zero, it only waits until the members have nothing to do.</param>
     /// <param name="cancellationToken">Cancels the wait. The clock keeps the steps that it has made.</param>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
-    /// <exception cref="InvalidOperationException">The cluster has no fake clock, or a host does not use that clock.</exception>
+    /// <exception cref="InvalidOperationException">The cluster has no fake clock, a host does not use that clock, or the clock advances too fast by itself.</exception>
     public Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
@@ -76,10 +77,64 @@ public sealed class SwimTestCluster
     }
 
     /// <summary>
+    /// Lets time pass on the cluster's fake clock until a task has ended, such as a request, a hub call or a wait for leadership, and then awaits
+    /// that task. Without a fake clock, it only awaits the task.
+    /// </summary>
+    /// <remarks>
+    /// The clock moves as in <see cref="AdvanceAsync"/>, but only while the task seems to need that. If no host knows that the task waits for time,
+    /// the task first gets two real seconds to end by itself.
+    /// </remarks>
+    /// <param name="task">The task, which has begun.</param>
+    /// <param name="limit">The most time that may pass on the fake clock.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the task.</param>
+    /// <param name="description">Names the task in the error. The compiler passes the text of the first argument.</param>
+    /// <exception cref="TimeoutException">The task has not ended within the limit. The message says what was still waiting in which host.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The limit is negative.</exception>
+    /// <exception cref="InvalidOperationException">A host does not use the cluster's fake clock, or the clock advances too fast by itself.</exception>
+    public async Task AdvanceUntilAsync(
+        Task task,
+        TimeSpan limit,
+        CancellationToken cancellationToken = default,
+        [CallerArgumentExpression(nameof(task))] string? description = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(task);
+        ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero);
+
+        if (Time is not null)
+        {
+            await Time.PassUntilAsync(task, limit, cancellationToken).ConfigureAwait(false);
+
+            if (!task.IsCompleted)
+            {
+                throw new TimeoutException(
+                    $"The task '{description}' has not ended after {limit} on the fake clock. {Members.Waits.Describe()}"
+                );
+            }
+        }
+
+        await task.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="AdvanceUntilAsync(Task, TimeSpan, CancellationToken, string)"/>
+    /// <typeparam name="T">The type of the task's result.</typeparam>
+    /// <returns>The result of the task.</returns>
+    public async Task<T> AdvanceUntilAsync<T>(
+        Task<T> task,
+        TimeSpan limit,
+        CancellationToken cancellationToken = default,
+        [CallerArgumentExpression(nameof(task))] string? description = null
+    )
+    {
+        await AdvanceUntilAsync((Task)task, limit, cancellationToken, description).ConfigureAwait(false);
+        return await task.ConfigureAwait(false);
+    }
+
+    /// <summary>
     /// Ends the members of a host and all their features, without a leave or any handover. The other hosts see what they would see after
     /// <c>kill -9</c>.
     /// </summary>
-    /// <remarks>The runs of its jobs are cancelled. The rest of the host keeps running, so dispose it as usual.</remarks>
+    /// <remarks>The runs of its jobs are cancelled, so their <c>finally</c> blocks still run. The rest of the host keeps running, so dispose it as usual. It cannot start again.</remarks>
     /// <param name="host">The services of the host.</param>
     /// <param name="cancellationToken">Cancels the wait for the end of the members.</param>
     /// <exception cref="ArgumentException">The host does not belong to this cluster, or has not started.</exception>
@@ -107,6 +162,13 @@ public sealed class SwimTestCluster
         }
 
         Members.Split(sides);
+
+        if (Members.Running is [var first, _, ..] running && sides.Any(side => running.All(side.Contains)))
+        {
+            first.Warn(
+                "Split has put all running test hosts into one group, so it separates none of them. Pass each side as an argument of its own, as in Split([a], [b, c])."
+            );
+        }
     }
 
     /// <summary>Ends a split. The sides find each other by themselves, which <see cref="WaitUntilFormedAsync"/> waits for.</summary>

@@ -15,6 +15,10 @@ internal sealed class TestClusterMembers
     // A member without an entry is on the side 0.
     private volatile ImmutableDictionary<IPEndPoint, int> _sides = [];
 
+    public TestTraffic Traffic { get; } = new();
+
+    public TestWaits Waits { get; } = new();
+
     /// <summary>The nodes that have not ended. Some may have left, and still be handing their data over.</summary>
     public IEnumerable<SwimNode> Nodes =>
         _started.Select(one => one.Node!).Where(node => !node.Completion.IsCompleted);
@@ -83,7 +87,7 @@ internal sealed class TestClusterMembers
 
         foreach (var node in Nodes)
         {
-            node.TestControls!.CloseSeparatedConnections();
+            node.TestControls.CloseCutConnections();
         }
     }
 

@@ -20,12 +20,24 @@ internal sealed class TestIsolation(SwimTestCluster cluster, Action<SwimOptions>
     public TestMember[] Started => [.. _members.Where(member => member.Node is not null)];
 
     /// <param name="name">The name that was given to <c>AddSwim</c>.</param>
+    /// <param name="clock">The clock of the host.</param>
     /// <param name="crash">Ends that member as a crash would.</param>
-    public TestMember MemberOf(string name, Func<CancellationToken, Task> crash)
+    public TestMember MemberOf(string name, TimeProvider clock, Func<CancellationToken, Task> crash)
     {
-        var member = new TestMember(cluster.Members, cluster.Time, name, crash);
+        var member = new TestMember(cluster.Members, cluster.Time, name, clock, crash);
         _members.Enqueue(member);
         return member;
+    }
+
+    /// <exception cref="InvalidOperationException">The test has crashed this host.</exception>
+    public void ThrowIfCrashed()
+    {
+        if (_members.Any(member => member.HasCrashed))
+        {
+            throw new InvalidOperationException(
+                "This test host has crashed, and cannot start again. To restart an instance, create a new host that calls IsolateSwim with the same cluster."
+            );
+        }
     }
 
     public void PostConfigure(string? name, SwimOptions options)

@@ -6,11 +6,13 @@ namespace Swim.Host;
 /// <param name="all">The members of its test cluster.</param>
 /// <param name="time">Advances the test's clock; null if the test cluster cannot.</param>
 /// <param name="name">The name that was given to <c>AddSwim</c>.</param>
+/// <param name="clock">The clock of its host.</param>
 /// <param name="crash">Ends the member as a crash would.</param>
 internal sealed class TestMember(
     TestClusterMembers all,
     TestTime? time,
     string name,
+    TimeProvider clock,
     Func<CancellationToken, Task> crash
 ) : ITestHost
 {
@@ -21,17 +23,20 @@ internal sealed class TestMember(
     private readonly Lock _lock = new();
     private long _startedAt;
     private bool _needsTime;
-
-    // The node whose log is still to get the advice.
-    private SwimNode? _unadvised;
+    private bool _hasAdvisedOfWait;
+    private bool _lacksAdvice;
 
     public string Name => name;
+
+    public TestTraffic Traffic => all.Traffic;
 
     /// <summary>Null until it has started.</summary>
     public SwimNode? Node { get; set; }
 
     /// <summary>Whether its clock stood still while it started, and the test cluster cannot advance that clock.</summary>
     public bool HasStoppedClock { get; private set; }
+
+    public bool HasCrashed { get; private set; }
 
     /// <summary>The members that were its seeds, and that its options let it meet.</summary>
     public TestMember[] Seeds { get; set; } = [];
@@ -44,7 +49,7 @@ internal sealed class TestMember(
 
         lock (_lock)
         {
-            _unadvised = HasStoppedClock ? node : null;
+            _lacksAdvice = HasStoppedClock;
             _needsTime |= node.Options.Seeds.Count + node.Options.SeedProviders.Count > 0;
             AdviseOfClock();
         }
@@ -64,7 +69,39 @@ internal sealed class TestMember(
         }
     }
 
-    public Task CrashAsync(CancellationToken cancellationToken) => crash(cancellationToken);
+    public void NoteWait(Task wait, string what, bool isBrief)
+    {
+        if (clock != TimeProvider.System && !wait.IsCompleted)
+        {
+            _ = all.Waits.FollowAsync(new(this, wait, what, isBrief), clock);
+        }
+    }
+
+    /// <summary>Warns of the first wait during which the clock has stood still.</summary>
+    public void AdviseOf(TestWait wait)
+    {
+        if (Node is { Completion.IsCompleted: false } && !Interlocked.Exchange(ref _hasAdvisedOfWait, true))
+        {
+            Warn(
+                $"The TimeProvider of this test host stands still, and {wait.What} has not ended. It may wait for that clock. Pass the test's task to AdvanceUntilAsync of a SwimTestCluster whose AdvanceClock is set."
+            );
+        }
+    }
+
+    /// <summary>Logs a probable mistake of the test. The member must have started.</summary>
+    public void Warn(string text)
+    {
+        if (!Node!.Context.Checks.IsAcknowledged(ProductionCheck.DoubtfulSetting.Id))
+        {
+            Log.DoubtfulSetting(Node.Logger, text);
+        }
+    }
+
+    public Task CrashAsync(CancellationToken cancellationToken)
+    {
+        HasCrashed = true;
+        return crash(cancellationToken);
+    }
 
     public bool IsSeparatedFrom(IPEndPoint other) => all.AreSeparated(Node?.LocalEndPoint, other);
 
@@ -78,22 +115,24 @@ internal sealed class TestMember(
 
     public void SlowClock() => time?.Slow();
 
+    public override string ToString() =>
+        Node is { } node
+            ? new KnownNames(node.Snapshot).Describe(node.Identity)
+            : "a host that has not started";
+
     /// <summary>A clock that has moved since the start is advanced by the test itself.</summary>
     private void AdviseOfClock()
     {
-        if (!_needsTime || _unadvised is not { } node)
+        if (!_needsTime || !_lacksAdvice)
         {
             return;
         }
 
-        _unadvised = null;
+        _lacksAdvice = false;
 
-        if (
-            node.Options.TimeProvider.GetTimestamp() == _startedAt
-            && !node.Context.Checks.IsAcknowledged(ProductionCheck.DoubtfulSetting.Id)
-        )
+        if (Node!.Options.TimeProvider.GetTimestamp() == _startedAt)
         {
-            Log.DoubtfulSetting(node.Logger, ClockAdvice);
+            Warn(ClockAdvice);
         }
     }
 }

@@ -163,6 +163,7 @@ internal sealed partial class NodeMessenger
     {
         var ended = new TaskCompletionSource<ReadOnlyMemory<byte>>();
         transmission.Ended = () => Scheduler.Post(Complete);
+        TestHost?.NoteWait(ended.Task, $"the direct message {transmission.Name}", isBrief: false);
         return ended.Task;
 
         void Complete()

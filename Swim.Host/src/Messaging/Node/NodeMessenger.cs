@@ -29,6 +29,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     public NamingLog Logger { get; }
     public MessageTelemetry Telemetry { get; }
     public MessengerDriver Driver { get; }
+    public ITestHost? TestHost { get; set; }
 
     /// <summary>Completes when messages are first used.</summary>
     public Task Used => _used.Task;

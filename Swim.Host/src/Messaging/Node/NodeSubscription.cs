@@ -61,6 +61,7 @@ internal sealed class NodeSubscription : ISwimSubscription
     public async Task WaitUntilReadyAsync(CancellationToken cancellationToken = default)
     {
         var ready = _ready.Task.WaitAsync(cancellationToken);
+        _messenger.TestHost?.NoteWait(ready, "a wait for a subscription to be ready", isBrief: false);
 
         if (
             await _messenger.HostStart.Explain(ready, nameof(WaitUntilReadyAsync)).ConfigureAwait(false) is

@@ -15,6 +15,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
     private readonly MessengerDriver _driver;
     private readonly SocketThread _thread;
+    private readonly StreamTransport _streams;
     private readonly Action _write;
 
     // The driver's lock guards the setting of these.
@@ -27,10 +28,11 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     private SocketError _writeError;
     private bool _isConnecting;
 
-    public ChannelSocket(MessengerDriver driver, SocketThread thread)
+    public ChannelSocket(MessengerDriver driver, SocketThread thread, StreamTransport streams)
     {
         _driver = driver;
         _thread = thread;
+        _streams = streams;
         _write = Write;
     }
 
@@ -39,10 +41,10 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     public bool WantsToWrite => (_isConnecting || !_unwritten.IsEmpty) && !_isClosed;
 
     /// <summary>Called under the driver's lock.</summary>
-    public void Connect(ChannelConnection connection, IPEndPoint remote, StreamTransport streams)
+    public void Connect(ChannelConnection connection, IPEndPoint remote)
     {
         _connection = connection;
-        _thread.Post(() => BeginToConnect(remote, streams));
+        _thread.Post(() => BeginToConnect(remote));
     }
 
     /// <summary>Called under the driver's lock.</summary>
@@ -97,6 +99,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
             if (count > 0)
             {
+                _streams.Network?.Traffic.CountBytes(_socket, count, isSent: false);
                 using var scope = _driver.Enter();
                 var reader = scope.Messenger.Reader;
                 var before = reader.MessageCount;
@@ -134,16 +137,10 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         }
     }
 
-    private void BeginToConnect(IPEndPoint remote, StreamTransport streams)
+    private void BeginToConnect(IPEndPoint remote)
     {
         try
         {
-            if (!streams.Reaches(remote))
-            {
-                Fail(SocketError.NetworkDown);
-                return;
-            }
-
             var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
 
             using (_driver.Enter())
@@ -162,11 +159,12 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             socket.Blocking = false;
             socket.NoDelay = true;
 
-            if (streams.SourceFor(remote) is var source && !SwimNodeOptions.IsAny(source))
+            if (_streams.SourceFor(remote) is var source && !SwimNodeOptions.IsAny(source))
             {
                 socket.Bind(new IPEndPoint(source, 0));
             }
 
+            _streams.Network?.Dial(socket, remote);
             socket.Connect(remote);
         }
         catch (SocketException exception)
@@ -214,6 +212,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             }
 
             var count = _socket!.Send(_unwritten.Span, SocketFlags.None, out var error);
+            _streams.Network?.Traffic.CountBytes(_socket, count, isSent: true);
 
             // The next read meets the fault too, after what the other end has sent before, such as its farewell.
             if (error is not (SocketError.Success or SocketError.WouldBlock))

@@ -119,12 +119,14 @@ internal sealed class MessengerDriver : IMessengerEffects
     public Dialer Use(StreamTransport? streams, SocketThread sockets)
     {
         streams?.ChannelArrived = (socket, firstFrame) =>
-            Post(messenger => new ChannelSocket(this, sockets).Accept(messenger, socket, firstFrame));
+            Post(messenger =>
+                new ChannelSocket(this, sockets, streams).Accept(messenger, socket, firstFrame)
+            );
 
         return (connection, to) =>
         {
-            var socket = new ChannelSocket(this, sockets);
-            socket.Connect(connection, to.EndPoint, streams!);
+            var socket = new ChannelSocket(this, sockets, streams!);
+            socket.Connect(connection, to.EndPoint);
             return socket;
         };
     }

@@ -35,6 +35,7 @@ internal sealed class InstanceWaits(
         _waits.Add(wait);
         _unasked.Add(wait);
         Check(wait);
+        effects.Member.TestHost?.NoteWait(wait.Ended.Task, "a cache's wait for all instances", isBrief: true);
         return wait.Ended.Task;
     }
 

@@ -125,7 +125,9 @@ public static class ClusterJob
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return RunNow.RunAsync(cluster, name, cancellationToken);
+        var running = RunNow.RunAsync(cluster, name, cancellationToken);
+        cluster.FindContext()?.TestHost?.NoteWait(running, $"RunNowAsync of the job {name}", isBrief: false);
+        return running;
     }
 
     /// <summary>

@@ -14,7 +14,14 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member, 
 
     public bool IsLeader => _term is { Ended.IsCancellationRequested: false };
 
-    public async Task<Leadership> WaitForLeadershipAsync(CancellationToken cancellationToken = default)
+    public Task<Leadership> WaitForLeadershipAsync(CancellationToken cancellationToken = default)
+    {
+        var waiting = WaitAsync(cancellationToken);
+        member.TestHost?.NoteWait(waiting, "a wait for leadership", isBrief: false);
+        return waiting;
+    }
+
+    private async Task<Leadership> WaitAsync(CancellationToken cancellationToken)
     {
         await member
             .HostStart.Explain(member.Started.WaitAsync(cancellationToken), nameof(WaitForLeadershipAsync))

@@ -34,6 +34,7 @@ internal sealed class PresenceCloser(
         IOException? failure = null;
         called.ForEach(peer => effects.Call(peer, request, timeout: null, end => Take(peer, end)));
         EndIfAnswered();
+        effects.Member.TestHost?.NoteWait(result.Task, "the disconnection of a user", isBrief: true);
         return result.Task;
 
         void Take(NodeIdentity peer, CallEnd end)

@@ -32,6 +32,7 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
 
         var ended = new TaskCompletionSource();
         effects.Post(() => Confirm(version, () => effects.Defer(ended.SetResult)));
+        effects.Member.TestHost?.NoteWait(ended.Task, "a hub's wait for the other instances", isBrief: true);
         return ended.Task;
     }
 

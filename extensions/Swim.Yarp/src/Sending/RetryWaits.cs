@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
+using Swim.Host;
 using Swim.Partitioning;
 
 namespace Swim.Yarp;
@@ -17,6 +18,9 @@ internal sealed class RetryWaits(
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(25);
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
+    private readonly ITestHost? _testHost = services
+        .GetMemberContext(ForwardingCluster.Of(services).Name)
+        .TestHost;
     private int _waiting;
 
     /// <summary>Notes the time of a request's first attempt.</summary>
@@ -43,7 +47,9 @@ internal sealed class RetryWaits(
 
         telemetry.Retrying(context, obstacle);
         TimeSpan[] bounds = [FirstPause * Math.Pow(2, Math.Min(patience.Pauses++, 10)), MaxPause, remaining];
-        await WaitForChangeAsync(map, bounds.Min(), context.RequestAborted).ConfigureAwait(false);
+        var pause = WaitForChangeAsync(map, bounds.Min(), context.RequestAborted);
+        _testHost?.NoteWait(pause, "a request that is to be forwarded", isBrief: true);
+        await pause.ConfigureAwait(false);
         return true;
     }
 

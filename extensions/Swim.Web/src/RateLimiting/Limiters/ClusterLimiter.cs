@@ -174,6 +174,10 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         var disposed = queued > 0 ? Disposed.Token : CancellationToken.None;
         Interlocked.Add(ref _queued, queued);
 
+        // The queue of a concurrency limit waits for the application to release permits.
+        var isBrief = queued == 0 || options.Rule.Kind is not LimitKind.Concurrency;
+        source.Driver.Member.TestHost?.NoteWait(ended, "a request for a rate limit", isBrief);
+
         using (cancellationToken.Register(() => Abandon(request)))
         using (disposed.Register(() => Abandon(request)))
         {
