@@ -32,6 +32,22 @@ public sealed class TestingPageTests
         Assert.True(survivor.Snapshot.TryGetMember(crashed, out var record));
         Assert.False(record.HasLeft);
     }
+
+    [Fact]
+    public async Task Two_instances_form_a_cluster()
+    {
+        var cluster = new SwimTestCluster();
+        await using var first = new Catalog(cluster);
+        await using var second = new Catalog(cluster);
+
+        // A factory starts its host when it is first used.
+        var one = first.Services.GetRequiredService<ISwimCluster>();
+        var other = second.Services.GetRequiredService<ISwimCluster>();
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        await cluster.WaitUntilFormedAsync(limit.Token);
+        Assert.Equal(one.Identity, Assert.Single(other.Members).Identity);
+    }
 }
 
 public sealed class Catalog(SwimTestCluster? cluster = null) : WebApplicationFactory<Program>
@@ -50,21 +66,5 @@ public sealed class CatalogTests
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         using var response = await client.GetAsync("/", limit.Token);
         response.EnsureSuccessStatusCode();
-    }
-
-    [Fact]
-    public async Task Two_instances_form_a_cluster()
-    {
-        var cluster = new SwimTestCluster();
-        await using var first = new Catalog(cluster);
-        await using var second = new Catalog(cluster);
-
-        // A factory starts its host when it is first used.
-        var one = first.Services.GetRequiredService<ISwimCluster>();
-        var other = second.Services.GetRequiredService<ISwimCluster>();
-
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        await cluster.WaitUntilFormedAsync(limit.Token);
-        Assert.Equal(one.Identity, Assert.Single(other.Members).Identity);
     }
 }
