@@ -35,8 +35,8 @@ internal static class Variants
     }
 
     /// <summary>The other members that this instance knows, by which the benchmark checks that it has measured a cluster.</summary>
-    public static int CountOthers(HttpContext context) =>
-        context.RequestServices.GetRequiredService<ISwimCluster>().Members.Count;
+    public static string CountOthers(HttpContext context) =>
+        $"{context.RequestServices.GetRequiredService<ISwimCluster>().Members.Count}";
 
     /// <summary>How often this instance has been suspected. It raises its incarnation with each refutation.</summary>
     public static int CountRefutations(IServiceProvider services) =>

@@ -35,6 +35,7 @@ internal sealed class FootprintProgram(string folder, string variant, string red
             $"--Swim:Bind=127.0.0.1:{(isSeed ? _seedPort : 0)}",
             $"--Swim:Seeds=127.0.0.1:{_seedPort}",
             $"--Swim:Keys={_key}",
+            "--Swim:AcknowledgedChecks=no-affinity",
         ];
         return new ChildProcess(command, Deadline.Longest, folder, showsErrors: true);
     }
