@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Swim.Core.Leases;
 using Swim.Host;
 
@@ -13,7 +14,9 @@ internal sealed class LeaseMembers
     private readonly ProcessEnds _ends;
     private readonly RivalRows _rivals;
     private readonly WitnessVotes _votes;
-    private readonly Dictionary<string, Chosen> _byFilter = [];
+    private readonly Dictionary<string, (NodeIdentity Identity, MemberMetadata Metadata)[]> _byFilter = [];
+    private readonly List<NodeIdentity> _withJob = [];
+    private NodeIdentity[] _lastCandidates = [];
 
     // A step must see the same facts throughout, and all leases must take a step when one of them changes.
     private Dictionary<NodeIdentity, Facts> _facts = [];
@@ -112,19 +115,19 @@ internal sealed class LeaseMembers
             _byFilter[lease.FilterKey] = chosen;
         }
 
-        foreach (var member in chosen.Members)
+        _withJob.Clear();
+
+        foreach (var member in chosen)
         {
-            if (!HasJob(member, lease))
+            if (HasJob(member, lease))
             {
-                return FindWithJob(chosen, lease);
+                _withJob.Add(member.Identity);
             }
         }
 
-        return chosen.Identities;
+        var isSame = CollectionsMarshal.AsSpan(_withJob).SequenceEqual(_lastCandidates);
+        return _lastCandidates = isSame ? _lastCandidates : [.. _withJob];
     }
-
-    private NodeIdentity[] FindWithJob(Chosen chosen, LeaseSettings lease) =>
-        [.. from member in chosen.Members where HasJob(member, lease) select member.Identity];
 
     private bool HasJob((NodeIdentity Identity, MemberMetadata Metadata) member, LeaseSettings lease) =>
         (member.Identity == Surroundings.Self || _lists.MayHave(member.Identity, lease.Id))
@@ -133,9 +136,7 @@ internal sealed class LeaseMembers
             || member.Metadata.Tags.GetValueOrDefault(lease.Tag) is null or LeaseSettings.TagValue
         );
 
-    private Chosen Choose(MemberFilter filter)
-    {
-        (NodeIdentity Identity, MemberMetadata Metadata)[] members =
+    private (NodeIdentity Identity, MemberMetadata Metadata)[] Choose(MemberFilter filter) =>
         [
             .. from member in new MemberChoice(filter).From(Snapshot)
             let metadata = Snapshot.GetMetadata(member.Identity)
@@ -143,8 +144,6 @@ internal sealed class LeaseMembers
             orderby Math.Max(generation, metadata.Traits?.RankedAs ?? 0), generation
             select (member.Identity, metadata),
         ];
-        return new Chosen(members, Array.ConvertAll(members, member => member.Identity));
-    }
 
     /// <summary>
     /// A test host has a short <c>SettleTime</c>, which a busy machine can outlast. But its test cluster knows which other hosts run. So it begins no lease
@@ -199,9 +198,4 @@ internal sealed class LeaseMembers
 
         static Facts If(bool holds, Facts fact) => holds ? fact : Facts.None;
     }
-
-    private sealed record Chosen(
-        (NodeIdentity Identity, MemberMetadata Metadata)[] Members,
-        NodeIdentity[] Identities
-    );
 }

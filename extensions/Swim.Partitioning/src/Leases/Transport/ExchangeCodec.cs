@@ -120,7 +120,8 @@ internal static class ExchangeCodec
     private static T? Decode<T>(ReadOnlyMemory<byte> bytes, Func<Reader, T?> read)
         where T : class
     {
-        using var reader = new Reader(new MemoryStream(bytes.ToArray()));
+        var segment = MemoryMarshal.TryGetArray(bytes, out var own) ? own : bytes.ToArray();
+        using var reader = new Reader(new MemoryStream(segment.Array!, segment.Offset, segment.Count));
 
         try
         {
