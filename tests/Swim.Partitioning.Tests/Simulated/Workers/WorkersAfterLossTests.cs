@@ -30,6 +30,22 @@ public sealed class WorkersAfterLossTests
         Assert.InRange(pauses.Max(), 0, 5);
     }
 
+    [Fact]
+    public void R22_11_an_instance_that_has_started_during_an_outage_counts_its_wait_from_then()
+    {
+        _workers.Options.MaxPartitionTime = TimeSpan.FromSeconds(60);
+        var all = _workers.Form(3);
+        all[0].Lose();
+        all[1].Lose();
+        _cluster.Run(20);
+        _workers.Add(all[2]);
+        _cluster.Run(35);
+
+        all[2].Process.Stop();
+
+        _cluster.Within(35, () => _workers.AreAllRunning);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
