@@ -21,7 +21,8 @@ internal interface ITestHost
     /// <param name="wait">The task that ends the wait.</param>
     /// <param name="what">Names the wait in a sentence, as "a request for a rate limit" does.</param>
     /// <param name="isBrief">Whether it has a time limit and needs no code of the application, so that the clock should move once the members are idle.</param>
-    void NoteWait(Task wait, string what, bool isBrief);
+    /// <param name="isStandby">Whether a correct application waits for it as long as it runs, so that it is worth no warning.</param>
+    void NoteWait(Task wait, string what, bool isBrief, bool isStandby = false);
 
     /// <summary>Has the test's clock wait for code of the application, until <see cref="ReleaseClock"/> or for two seconds.</summary>
     /// <param name="work">Any object that stands for that code.</param>

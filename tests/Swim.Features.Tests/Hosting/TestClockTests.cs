@@ -256,6 +256,50 @@ public sealed class TestClockTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Calls_that_wait_at_the_same_time_share_the_steps_of_the_clock()
+    {
+        var hosts = await FormAsync(3, swim => swim.AddClusterLeader("leader"));
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
+        var limit = TimeSpan.FromSeconds(10);
+        var calls = hosts
+            .Select(LeaderOf)
+            .Where(one => !one.IsLeader)
+            .Select(one =>
+                _cluster.AdvanceUntilAsync(one.WaitForLeadershipAsync(Deadline.Token), limit, Deadline.Token)
+            )
+            .ToList();
+
+        await Assert.ThrowsAsync<TimeoutException>(() => Task.WhenAll(calls));
+
+        Assert.Equal(2, calls.Count);
+        Assert.All(
+            hosts,
+            host =>
+                Assert.DoesNotContain(
+                    host.Log.GetSnapshot(),
+                    entry => entry.Message.Contains("runs late", StringComparison.Ordinal)
+                )
+        );
+    }
+
+    /// <summary>A host warns only once, so a warning of the standby would displace that of the request.</summary>
+    [Fact]
+    public async Task A_host_that_stands_by_for_leadership_causes_no_warning()
+    {
+        var hosts = await FormAsync(2, swim => swim.AddClusterRateLimits().AddClusterLeader("leader"));
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
+        var standby = hosts.Single(host => !LeaderOf(host).IsLeader);
+        await SplitAsync(standby);
+        _cluster.Members.Waits.Patience = TimeSpan.FromMilliseconds(1);
+        _ = LeaderOf(standby).WaitForLeadershipAsync(Deadline.Token);
+        _cluster.Members.Waits.Patience = TimeSpan.FromMilliseconds(30);
+
+        _ = AcquireAsync(standby, "user");
+
+        await WarningAsync(standby, "stands still, and a request for a rate limit has not ended");
+    }
+
+    [Fact]
     public async Task A_crashed_host_cannot_start_again()
     {
         var hosts = await FormAsync(1);

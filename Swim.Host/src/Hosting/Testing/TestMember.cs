@@ -69,11 +69,11 @@ internal sealed class TestMember(
         }
     }
 
-    public void NoteWait(Task wait, string what, bool isBrief)
+    public void NoteWait(Task wait, string what, bool isBrief, bool isStandby = false)
     {
         if (clock != TimeProvider.System && !wait.IsCompleted)
         {
-            _ = all.Waits.FollowAsync(new(this, wait, what, isBrief), clock);
+            _ = all.Waits.FollowAsync(new(this, wait, what, isBrief, isStandby), clock);
         }
     }
 

@@ -1,8 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Swim.Host;
 
 /// <summary>Advances the fake clock of a test in steps, and lets the members finish each step.</summary>
 /// <param name="members">The members that use the clock.</param>
 /// <param name="advance">Moves the clock, and rings the timers that become due.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore never makes a wait handle.")]
 internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> advance)
 {
     // Most steps end within so many looks. A longer wait sleeps, so that it leaves the processors to the members.
@@ -25,6 +28,9 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
     // A clock that gains this much within one step makes timers due faster than the members can serve them.
     private static readonly TimeSpan MaxDrift = TimeSpan.FromMinutes(10);
 
+    // Calls that wait for different tasks take turns, because a step must not begin before the members have finished the last one.
+    private readonly SemaphoreSlim _turn = new(1);
+    private long _passedTicks;
     private long _slowTicks;
 
     public PendingWork Pending { get; } = new();
@@ -76,13 +82,29 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
     private async Task StepUntilAsync(Task task, TimeSpan limit, CancellationToken cancellationToken)
     {
         var patientSince = TimeProvider.System.GetTimestamp();
+        var passedBefore = Volatile.Read(ref _passedTicks);
 
-        for (var rest = limit; !task.IsCompleted; )
+        for (var isOver = false; !task.IsCompleted && !isOver; )
+        {
+            await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+
+            try
+            {
+                isOver = !await TryContinueAsync().ConfigureAwait(false);
+            }
+            finally
+            {
+                _turn.Release();
+            }
+        }
+
+        async Task<bool> TryContinueAsync()
         {
             // Only a wait that outlasts the work of the members needs time.
             var waits = members.Waits.Open.FindAll(wait => wait.IsBrief || wait.Task == task);
             await SettleAsync(cancellationToken).ConfigureAwait(false);
             var needsTime = waits.Exists(wait => !wait.Task.IsCompleted);
+            var rest = limit - TimeSpan.FromTicks(Volatile.Read(ref _passedTicks) - passedBefore);
             var patience = rest > TimeSpan.Zero ? TaskPatience : LastPatience;
 
             if (
@@ -92,17 +114,15 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
             {
                 await task.WaitAsync(LookPeriod, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return true;
             }
-            else if (rest > TimeSpan.Zero)
+
+            if (rest > TimeSpan.Zero && (Advance(rest) == rest || needsTime))
             {
-                rest -= Advance(rest);
-                patientSince =
-                    needsTime || rest == TimeSpan.Zero ? TimeProvider.System.GetTimestamp() : patientSince;
+                patientSince = TimeProvider.System.GetTimestamp();
             }
-            else
-            {
-                return;
-            }
+
+            return rest > TimeSpan.Zero;
         }
     }
 
@@ -113,6 +133,7 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
         var clocks = members.Nodes.Select(node => node.Options.TimeProvider).Distinct().ToList();
         var before = clocks.ConvertAll(clock => clock.GetTimestamp());
         Interlocked.Add(ref _slowTicks, -step.Ticks);
+        Interlocked.Add(ref _passedTicks, step.Ticks);
         advance(step);
 
         if (

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>What a member has passed to <see cref="ITestHost.NoteWait"/>.</summary>
-internal sealed record TestWait(TestMember Member, Task Task, string What, bool IsBrief);
+internal sealed record TestWait(TestMember Member, Task Task, string What, bool IsBrief, bool IsStandby);
 
 /// <summary>The waits of the application in all hosts of a test cluster, which may end only when its fake clock moves. Any thread may use it.</summary>
 internal sealed class TestWaits
@@ -51,7 +51,7 @@ internal sealed class TestWaits
             _open.Add(wait);
         }
 
-        if (await IsStuckAsync(wait, clock).ConfigureAwait(false))
+        if (!wait.IsStandby && await IsStuckAsync(wait, clock).ConfigureAwait(false))
         {
             wait.Member.AdviseOf(wait);
         }
@@ -64,7 +64,7 @@ internal sealed class TestWaits
         }
     }
 
-    /// <summary>A wait that may last belongs to a background service if it outlasts a move of the clock, as a wait for leadership does.</summary>
+    /// <summary>A wait that may last belongs to a background service if it outlasts a move of the clock.</summary>
     private async Task<bool> IsStuckAsync(TestWait wait, TimeProvider clock)
     {
         do

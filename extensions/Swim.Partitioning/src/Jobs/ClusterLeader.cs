@@ -17,7 +17,7 @@ internal sealed class ClusterLeader(TimeSpan maxEndTime, IMemberContext member, 
     public Task<Leadership> WaitForLeadershipAsync(CancellationToken cancellationToken = default)
     {
         var waiting = WaitAsync(cancellationToken);
-        member.TestHost?.NoteWait(waiting, "a wait for leadership", isBrief: false);
+        member.TestHost?.NoteWait(waiting, "a wait for leadership", isBrief: false, isStandby: true);
         return waiting;
     }
 
