@@ -119,21 +119,29 @@ internal sealed partial class HostedMember
     }
 
     /// <summary>R14.4: tells the instance when this process begins to run late, and when that is over.</summary>
-    public void ObserveHealth(Moment now, long wokenAt, TimeSpan collected, TimeSpan compiled = default)
+    public void ObserveHealth(Moment now, long wokenAt, TimeSpan collected, TimeSpan compiled)
     {
         SetTime(now);
+        var wasImpaired = _health.Impairment is not null;
 
         if (!_health.Look(now.Ticks, _timers.Earliest, wokenAt, collected, Telemetry.QueueDrops, compiled))
         {
             return;
         }
 
+        _lateness.Changed(_health);
+
         if (_health.Impairment is { } sign)
         {
+            // Another sign has only replaced that of compilation.
+            if (wasImpaired)
+            {
+                return;
+            }
+
             Telemetry.Impaired(sign);
         }
 
-        _lateness.Changed(_health);
         Instance.ObserveHealth(_health.Impairment is null, Runtime);
     }
 

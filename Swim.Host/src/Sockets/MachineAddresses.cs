@@ -90,6 +90,12 @@ internal static class MachineAddresses
         return (needsIPv6 ? new IPEndPoint(IPAddress.IPv6Any, bind.Port) : bind, advertised);
     }
 
+    /// <summary>The address from which a member that is bound to all addresses should send; null to leave that to the system.</summary>
+    public static IPAddress? SourceFor(IPAddress bound, IPAddress advertised) =>
+        SwimNodeOptions.IsAny(bound) && !advertised.Equals(IPAddress.Loopback) && Has(advertised)
+            ? advertised
+            : null;
+
     /// <summary>Whether this machine has the address, which it does not behind NAT.</summary>
     public static bool Has(IPAddress address)
     {

@@ -338,13 +338,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
 
         if (self.AddressBits != _advertised)
         {
-            (_advertised, var address) = (self.AddressBits, self.EndPoint.Address);
-            var source =
-                SwimNodeOptions.IsAny(Packets.LocalEndPoint.Address)
-                && !address.Equals(IPAddress.Loopback)
-                && MachineAddresses.Has(address)
-                    ? address
-                    : null;
+            _advertised = self.AddressBits;
+            var source = MachineAddresses.SourceFor(Packets.LocalEndPoint.Address, self.EndPoint.Address);
             Packets.SendFrom(source);
             Streams?.Source = source;
         }
@@ -357,12 +352,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         var collected = isReal ? GC.GetTotalPauseDuration() : default;
         var compiled = isReal ? JitInfo.GetCompilationTime(currentThread: true) : default;
         var now = Now;
-        _member.ObserveHealth(
-            now,
-            Interlocked.Exchange(ref _wokenAt, MemberClock.Never),
-            collected,
-            compiled
-        );
+        var wokenAt = Interlocked.Exchange(ref _wokenAt, MemberClock.Never);
+        _member.ObserveHealth(now, wokenAt, collected, compiled);
         return now;
     }
 

@@ -10,6 +10,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     private readonly string _name;
     private readonly MemberStop _stop;
     private long _pausedUntil;
+    private TimeSpan _compiled;
     private long _tickAt = MemberClock.Never;
     private bool _isKilled;
     private bool _isAway;
@@ -203,6 +204,13 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
 
+    /// <summary>Pauses it, as a wait of its loop for the compiler would.</summary>
+    public void Compile(double seconds)
+    {
+        Pause(seconds);
+        _compiled += TimeSpan.FromSeconds(seconds);
+    }
+
     public void Call(Action<Moment> call)
     {
         if (IsPaused)
@@ -211,7 +219,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         }
         else if (IsRunning)
         {
-            Member.ObserveHealth(Now, MemberClock.Never, TimeSpan.Zero);
+            Member.ObserveHealth(Now, MemberClock.Never, TimeSpan.Zero, _compiled);
             call(Now);
 
             if (Member.DueAt() is var dueAt && dueAt < _tickAt)

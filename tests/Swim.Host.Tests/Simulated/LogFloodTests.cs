@@ -31,11 +31,9 @@ public sealed class LogFloodTests
     public void R14_4_a_process_that_waits_for_the_compiler_is_impaired_and_logs_nothing()
     {
         var one = _cluster.Form(2)[0];
-        var delay = TimeSpan.FromSeconds(2);
 
-        one.Process.Call(now =>
-            one.Member.ObserveHealth(now, now.Ticks - delay.Ticks, default, compiled: delay)
-        );
+        one.Process.Compile(2);
+        _cluster.Run(2.1);
         Assert.True(one.Member.Snapshot.IsImpaired);
         _cluster.Run(60);
 
