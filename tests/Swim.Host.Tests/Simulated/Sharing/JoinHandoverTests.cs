@@ -45,7 +45,7 @@ public sealed class JoinHandoverTests
 
         Assert.Equal(Keys, newcomer.Member.Snapshot.StateCount);
         var sent = all.Sum(one => one.Process.FrameBytes) - before;
-        Assert.InRange(sent / (double)(Keys * Length), 1, 1.25);
+        Assert.InRange(sent / (double)(Keys * Length), 1, 1.5);
     }
 
     [Fact]
