@@ -49,6 +49,24 @@ public sealed class WorkerScaleOutTests
         Assert.Equal(0, _polls);
     }
 
+    /// <summary>The others are paused, as overloaded members would be, so no holder reaches the new member.</summary>
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R22_4_a_new_member_gives_each_older_one_a_moment_before_it_polls()
+    {
+        var all = _workers.Form(8);
+        var hasAsked = false;
+        _workers.Options.LeaseObserver = (_, _, _, outcome) =>
+            hasAsked |= outcome.Effects.Any(effect => effect.IsAsk);
+        var newcomer = _workers.Add(all);
+        _cluster.Within(1, () => newcomer.Process.IsReady);
+        Array.ForEach(all, one => one.Process.Pause(3));
+
+        _cluster.Run(1.8);
+        Assert.False(hasAsked);
+        _cluster.Within(1, () => hasAsked);
+    }
+
     [Fact]
     public void R22_11_a_new_member_that_hears_no_holder_polls_few_groups_at_once()
     {
