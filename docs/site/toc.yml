@@ -10,10 +10,10 @@ items:
         href: docs/getting-started.md
       - name: How Swim works
         href: docs/how-it-works.md
-      - name: Guarantees and premises
-        href: docs/guarantees.md
       - name: Scaling out ASP.NET Core
         href: docs/scale-out.md
+      - name: Guarantees and premises
+        href: docs/guarantees.md
       - name: Migrating from Redis
         href: docs/moving-from-redis.md
       - name: The shop sample
@@ -222,6 +222,8 @@ items:
         href: ARCHITECTURE.md
       - name: How to contribute
         href: CONTRIBUTING.md
+      - name: Map of the tests
+        href: tests/README.md
       - name: Testing the guides
         href: tests/Swim.Guides/README.md
       - name: Released versions
