@@ -95,7 +95,7 @@ internal sealed partial class LimitTelemetry
     [LoggerMessage(
         401,
         LogLevel.Warning,
-        "{Instance} has not answered a request for permits in time. Until it does, this instance allows its local quota of the rate limits that are counted there"
+        "{Instance} has not answered a request for permits in time. Until it does, this instance allows its local quota of the rate limits that are counted there, so a key can exceed its limit. Unless that instance has crashed, raise OwnerTimeout to a second, because one lost packet outlasts the default"
     )]
     private static partial void OwnerIsSilent(ILogger logger, NodeIdentity instance);
 
