@@ -120,7 +120,10 @@ public sealed partial class SwimNode
     /// <param name="value">
     /// The value, of at most 65,536 bytes, which must not change before the operation ends.
     /// </param>
-    /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the write only until the member has accepted it. If the write already waits for the cluster's
+    /// state, a cancellation stores it at once, together with the waiting writes of all other callers.
+    /// </param>
     /// <exception cref="ArgumentException">The key or the value is out of bounds.</exception>
     /// <exception cref="SwimException">
     /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.

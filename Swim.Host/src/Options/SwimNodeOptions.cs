@@ -240,9 +240,13 @@ public sealed partial record SwimNodeOptions
     public bool LeaveOnDispose { get; init; } = true;
 
     /// <summary>
-    /// How long shutdown waits for the member to leave the cluster, and for each confirmation of its data: more than
-    /// zero and at most one day. The default is 2 seconds.
+    /// The timeout of most single steps of a shutdown, such as the leave and the delivery of the last messages:
+    /// more than zero and at most one day. The default is 2 seconds.
     /// </summary>
+    /// <remarks>
+    /// A whole shutdown can take several times as long. The handover of the member's data continues while
+    /// another member confirms it, and one confirmation may take ten seconds if that member still answers.
+    /// </remarks>
     public TimeSpan LeaveTimeout { get; init; } = DefaultLeaveTimeout;
 
     /// <summary>
