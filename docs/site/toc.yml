@@ -208,6 +208,8 @@ items:
         href: spec/forwarding.md
       - name: Addresses and blocked protocols
         href: spec/addresses.md
+      - name: Rare cases of shared data
+        href: spec/sharing.md
       - name: Limits of queues and tables
         href: spec/limits.md
       - name: Recording format
