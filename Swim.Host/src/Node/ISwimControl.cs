@@ -58,7 +58,10 @@ public interface ISwimControl
     /// The name of the member, its address such as <c>10.0.0.3:7946</c>, or its identity. With
     /// <see cref="SwimNodeOptions.StrictGuarantees"/>, the identity may also be that of a process that is no longer a member.
     /// </param>
-    /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the removal only until the member has accepted it. If the removal already waits for the cluster's
+    /// state, a cancellation applies it at once, together with the waiting writes of all other callers.
+    /// </param>
     /// <returns>The identity of the member. It is no error if that has left, or was removed before.</returns>
     /// <exception cref="ArgumentException">No member has that name or address, or several that are Down have the name.</exception>
     /// <exception cref="InvalidOperationException">The member is this one, or is not Down.</exception>

@@ -17,7 +17,10 @@ public sealed partial class SwimNode
     /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
     /// <param name="value">The value, of at most 65,536 bytes, which must not change before the operation ends.</param>
     /// <param name="lifetime">The time until the value expires: more than zero and at most 30 days.</param>
-    /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the write only until the member has accepted it. If the write already waits for the cluster's
+    /// state, a cancellation stores it at once, together with the waiting writes of all other callers.
+    /// </param>
     /// <exception cref="ArgumentException">An argument is out of bounds; the message names it.</exception>
     /// <exception cref="SwimException">
     /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
@@ -53,7 +56,10 @@ public sealed partial class SwimNode
     /// the first release see an empty value, and no space is reclaimed while one of them runs.
     /// </remarks>
     /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
-    /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the write only until the member has accepted it. If the write already waits for the cluster's
+    /// state, a cancellation stores it at once, together with the waiting writes of all other callers.
+    /// </param>
     /// <exception cref="ArgumentException">The key is out of bounds.</exception>
     /// <exception cref="SwimException">
     /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.

@@ -240,13 +240,9 @@ public sealed partial record SwimNodeOptions
     public bool LeaveOnDispose { get; init; } = true;
 
     /// <summary>
-    /// The timeout of most single steps of a shutdown, such as the leave and the delivery of the last messages:
-    /// more than zero and at most one day. The default is 2 seconds.
+    /// The timeout of most single steps of a shutdown, such as the leave: more than zero and at most one day. The default is
+    /// 2 seconds. A whole shutdown can take several times as long, because a handover of data continues while it makes progress.
     /// </summary>
-    /// <remarks>
-    /// A whole shutdown can take several times as long. The handover of the member's data continues while
-    /// another member confirms it, and one confirmation may take ten seconds if that member still answers.
-    /// </remarks>
     public TimeSpan LeaveTimeout { get; init; } = DefaultLeaveTimeout;
 
     /// <summary>
