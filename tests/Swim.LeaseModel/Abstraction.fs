@@ -104,7 +104,7 @@ let private promise (scale: Scale<'Id>) (given: Promise<'Id> option) : Value =
             "left", ticks scale (orZero (fun given -> given.Until.Since scale.Now))
         ]
 
-let private marks (scale: Scale<'Id>) (gone: struct ('Id * AwakeTime) list) : Value =
+let private departures (scale: Scale<'Id>) (gone: struct ('Id * AwakeTime) list) : Value =
     many
         [
             for struct (other, at) in gone ->
@@ -180,8 +180,8 @@ let state (scale: Scale<'Id>) (lease: LeaseState<'Id>) : (string * Value) list =
         "electorate", electorate scale lease.Electorate
         "wonWitnessVotes", witnessVotes lease.WonWitnessVotes
         "progress", progress scale lease.Progress
-        "left", marks scale lease.Roster.Left
-        "ended", marks scale lease.Roster.Ended
+        "left", departures scale lease.Roster.Left
+        "ended", departures scale lease.Roster.Ended
         "stopping", ids scale lease.Roster.Stopping
         "seen", ids scale lease.Roster.Seen
         "strangers", ids scale lease.Roster.Strangers

@@ -180,8 +180,10 @@ type internal Concretion(transition: Value) =
                 Until = now.Plus(ticks value?left)
             })
 
-    let marks (value: Value) : struct (int64 * AwakeTime) list =
-        [ for mark in elementsOf value -> struct (numberOf mark?who, ago (ticks mark?age)) ]
+    let departures (value: Value) : struct (int64 * AwakeTime) list =
+        [
+            for departure in elementsOf value -> struct (numberOf departure?who, ago (ticks departure?age))
+        ]
 
     let factsOf (other: int64) : Facts =
         [
@@ -232,8 +234,8 @@ type internal Concretion(transition: Value) =
             Progress = progress before?progress
             Roster =
                 { fresh.Roster with
-                    Left = marks before?left
-                    Ended = marks before?ended
+                    Left = departures before?left
+                    Ended = departures before?ended
                     Stopping = List.ofArray (ids before?stopping)
                     Seen = List.ofArray (ids before?seen)
                     Met = List.ofArray (ids before?met)
@@ -274,7 +276,7 @@ type internal Concretion(transition: Value) =
                         ids view?instances |> Array.sortBy (fun other -> other <> numberOf view?oldest)
                     SilentCandidates = ids view?silentCandidates
                 }
-            Rows = { OutOfReach = ids view?outOfReach; IsAdmitted = true; Marking = [||] }
+            Rows = { OutOfReach = ids view?outOfReach; IsAdmitted = true; Reserving = [||] }
             Surroundings =
                 {
                     Self = numberOf view?me

@@ -27,10 +27,10 @@ public sealed class ExtensionApiTests
         "Standings",
         // They are what the database witness has concluded, and the way to ask it.
         "MemberWitness",
-        "OwnMarks",
+        "OwnReservations",
         "ProcessEnds",
         "WatchedRow",
-        "WitnessMarks",
+        "WitnessReservations",
         "WitnessRead",
         "WitnessVotes",
         // They are the production checks, and what the doctor asks of them.

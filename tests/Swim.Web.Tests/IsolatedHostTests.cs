@@ -50,7 +50,7 @@ public sealed class IsolatedHostTests
         await client.InvokeAsync(nameof(Rooms.Join), "before", Deadline.Token);
 
         cluster.Split([second.Services]);
-        cluster.Members.Waits.Patience = TimeSpan.FromMilliseconds(30);
+        cluster.Members.Waits.TimeLimit = TimeSpan.FromMilliseconds(30);
         var joining = client.InvokeAsync(nameof(Rooms.Join), "after", Deadline.Token);
 
         await Deadline.UntilAsync(

@@ -199,7 +199,7 @@ Ended == [NewMember EXCEPT !.phase = "ended"]
 (* Without the rule, the time of a leave is up at any moment of its transfer. *)
 IsOutOfTime(n) == ~On("progress") /\ members[n].confirmed # {}
 
-(* LastCall.HasUnexplainedSilence: without the rule, a member that hears nobody takes itself for the last. *)
+(* UnknownPeerSearch.HasUnexplainedSilence: without the rule, a member that hears nobody takes itself for the last. *)
 SeemsLast(n) == ~On("silent") /\ Awake(Staying) = {}
 
 End(n) ==

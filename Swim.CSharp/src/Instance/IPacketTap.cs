@@ -7,14 +7,14 @@ internal interface IPacketTap<TIdentity>
     where TIdentity : IIdentity<TIdentity>
 {
     /// <summary>Returns true if the core is not to get this packet. Its records are valid until the next packet arrives.</summary>
-    bool TakesReceived(in Packet<TIdentity> packet, ISwimRuntime<TIdentity> runtime);
+    bool TryIntercept(in Packet<TIdentity> packet, ISwimRuntime<TIdentity> runtime);
 
     /// <summary>Is called with the digest that an acknowledgement carries (R16.2), before the core gets that packet.</summary>
-    void HearsDigest(TIdentity sender, ulong digest);
+    void OnDigest(TIdentity sender, ulong digest);
 
     /// <summary>Is called with the items of each datagram of gossip, before it is sent.</summary>
-    void Gossips(TIdentity destination, ArraySegment<SharedItem<TIdentity>> items);
+    void OnGossip(TIdentity destination, ArraySegment<SharedItem<TIdentity>> items);
 
     /// <summary>Returns true if the host will send this request for contents later.</summary>
-    bool TakesRequest(TIdentity destination, ArraySegment<SharedItem<TIdentity>> notices);
+    bool TryDeferRequest(TIdentity destination, ArraySegment<SharedItem<TIdentity>> notices);
 }

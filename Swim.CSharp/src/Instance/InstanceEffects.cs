@@ -75,12 +75,12 @@ internal sealed class InstanceEffects<TIdentity>(
 
         if (kind == MessageKind.Items && packet.Channel == PacketChannel.Datagram)
         {
-            Tap?.Gossips(packet.Header.Destination, packet.Items);
+            Tap?.OnGossip(packet.Header.Destination, packet.Items);
         }
 
         return
             kind == MessageKind.ItemRequest
-            && Tap?.TakesRequest(packet.Header.Destination, packet.Items) == true
+            && Tap?.TryDeferRequest(packet.Header.Destination, packet.Items) == true
             ? SwimError.None
             : Write(packet);
     }

@@ -31,7 +31,7 @@ internal sealed class SharedData<TIdentity>(State<TIdentity> state, IIdentityOpe
     private ItemTable<TIdentity> Table => state.Shared.Items;
 
     /// <summary>The sums of so many equal ranges, which is a power of two up to 256.</summary>
-    public ulong[] Sums(int ranges) => DigestModule.sums(ranges, Table.Digest);
+    public ulong[] Checksums(int ranges) => DigestModule.sums(ranges, Table.Digest);
 
     public int RangeOf(SharedItem<TIdentity> item, int ranges) =>
         (int)(((ulong)HashIndex.place(ItemTable.hashOf(identities, item)) * (ulong)ranges) >> 32);

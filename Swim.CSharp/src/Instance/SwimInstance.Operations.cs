@@ -272,14 +272,14 @@ public sealed partial class SwimInstance<TIdentity>
         ref readonly var header = ref Packet.header(packet);
         _listener.Received(header.Kind, data.Length);
 
-        if (header.Kind >= MessageKind.Broadcast && Tap?.TakesReceived(packet, runtime) == true)
+        if (header.Kind >= MessageKind.Broadcast && Tap?.TryIntercept(packet, runtime) == true)
         {
             return SwimError.None;
         }
 
         if (packet.Digest != 0)
         {
-            Tap?.HearsDigest(header.Source, packet.Digest);
+            Tap?.OnDigest(header.Source, packet.Digest);
         }
 
         if (channel == PacketChannel.Stream)

@@ -13,7 +13,7 @@ let private RankDelay = LeaseState.Second / 4L
 
 /// A poll that has a quorum waits this long for the others, one of which may still be ending a run.
 [<Literal>]
-let private PollPatience = LeaseState.Second / 2L
+let private PollTimeout = LeaseState.Second / 2L
 
 /// R22.2: a voter that has just gone may have promised itself to a holder of which this member knows nothing, so it still counts.
 /// That is needless if all other voters grant, because such a holder would be one of them. Only those that were gone by `goneBy` are
@@ -169,7 +169,7 @@ let private beginClaim (step: LeaseContext<'Id>) (founding: Founding<'Id> option
     step.Role <- Role.Claiming claim
     judgeClaim step claim
 
-/// R24.7: no claim begins before the marks at the witness allow it.
+/// R24.7: no claim begins before the reservations at the witness allow it.
 let private claimIfAdmitted
     (step: LeaseContext<'Id>)
     (poll: Round<'Id>)
@@ -187,8 +187,8 @@ let private claimIfAdmitted
             }
 
         beginClaim step founding asked
-    elif step.Rows.Marking.Length > 0 && step.HasLasted(step.Pace.FreeSince, 3L * PollPeriod) then
-        refuse (Verdict.VotersCutOff(List.ofArray step.Rows.Marking))
+    elif step.Rows.Reserving.Length > 0 && step.HasLasted(step.Pace.FreeSince, 3L * PollPeriod) then
+        refuse (Verdict.VotersCutOff(List.ofArray step.Rows.Reserving))
     else
         refuse Verdict.AwaitsWitness
 
@@ -260,11 +260,11 @@ let private concludePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
 let private judgePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     if
         isComplete poll
-        || (step.Now.Since poll.BeganAt >= PollPatience && hasQuorum step poll step.Now)
+        || (step.Now.Since poll.BeganAt >= PollTimeout && hasQuorum step poll step.Now)
     then
         concludePoll step poll
     else
-        step.WakeAt(poll.BeganAt.Plus PollPatience)
+        step.WakeAt(poll.BeganAt.Plus PollTimeout)
 
 /// Sets the time of the first poll after the lease has become free.
 let private takeRank (step: LeaseContext<'Id>) (rank: int) : unit =

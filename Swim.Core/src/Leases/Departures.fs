@@ -6,13 +6,13 @@ module internal Swim.Core.Leases.Departures
 let private TimeAfterEnd = LeaseState.Second
 
 /// When this member learned that another is on the list, or the end of time.
-let rec timeIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : AwakeTime =
-    match marks with
+let rec timeIn (departures: struct ('Id * AwakeTime) list) (other: 'Id) : AwakeTime =
+    match departures with
     | [] -> AwakeTime.Never
-    | struct (marked, at) :: rest -> if isSame marked other then at else timeIn rest other
+    | struct (departed, at) :: rest -> if isSame departed other then at else timeIn rest other
 
-let isIn (marks: struct ('Id * AwakeTime) list) (other: 'Id) : bool =
-    (timeIn marks other).IsBefore AwakeTime.Never
+let isIn (departures: struct ('Id * AwakeTime) list) (other: 'Id) : bool =
+    (timeIn departures other).IsBefore AwakeTime.Never
 
 let goneAt (step: LeaseContext<'Id>) (other: 'Id) : AwakeTime =
     AwakeTime.Min(timeIn step.Roster.Left other, timeIn step.Roster.Ended other)
@@ -95,7 +95,9 @@ let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
 
 /// R22.9: a process that was taken for ended is heard. Its lease may still run, so the promise to it binds again.
 let private revive (step: LeaseContext<'Id>) (other: 'Id) : unit =
-    let others = step.Roster.Ended |> List.filter (fun (struct (marked, _)) -> marked <> other)
+    let others =
+        step.Roster.Ended |> List.filter (fun (struct (departed, _)) -> departed <> other)
+
     step.Roster <- { step.Roster with Ended = others }
 
     if step.Vote.CutShort |> Option.exists (fun promise -> promise.To = other) then
@@ -105,8 +107,8 @@ let private revive (step: LeaseContext<'Id>) (other: 'Id) : unit =
 let private forgetOthers (step: LeaseContext<'Id>) : unit =
     let roster = step.Roster
 
-    let isRelevant (struct (marked: 'Id, _: AwakeTime)) : bool =
-        existsOfInterest step (fun other -> other = marked)
+    let isRelevant (struct (departed: 'Id, _: AwakeTime)) : bool =
+        existsOfInterest step (fun other -> other = departed)
 
     let isCandidate (other: 'Id) : bool = Array.contains other step.Candidates
 
@@ -132,7 +134,7 @@ let private noteDoubted (step: LeaseContext<'Id>) : unit =
         && (step.Is(Facts.Suspected, voter) || not (step.Is(Facts.Active, voter)))
 
     let isNoted (voter: 'Id) : bool = isDoubted voter = isIn known voter
-    let isVoter (struct (marked: 'Id, _: AwakeTime)) : bool = Array.contains marked step.Voters
+    let isVoter (struct (departed: 'Id, _: AwakeTime)) : bool = Array.contains departed step.Voters
 
     if not (Array.forall isNoted step.Voters && List.forall isVoter known) then
         let doubted =

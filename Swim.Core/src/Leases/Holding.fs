@@ -50,16 +50,16 @@ let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
 let private secureTie (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let leaseTime = step.Times.LeaseTime
     let waited = leaseTime - tenure.Until.Since step.HolderNow
-    let patience = min (3L * LeaseState.RenewalPeriod) (leaseTime / 2L)
+    let timeout = min (3L * LeaseState.RenewalPeriod) (leaseTime / 2L)
 
-    if waited >= patience then
+    if waited >= timeout then
         let isLater = hasGranted tenure (fun grant -> grant.Until.IsAfter tenure.Until)
         step.AskForWitnessVotes(fun wonWitnessVotes -> hasQuorumWith wonWitnessVotes step.State isLater)
         step.WakeAfter LeaseState.RenewalPeriod
     elif isReported step.State tenure then
         step.WakeAfter(leaseTime / 2L - waited)
     else
-        step.WakeAfter(patience - waited)
+        step.WakeAfter(timeout - waited)
 
 /// This member answers itself at once, so a change that needs no other voter is complete within one step.
 let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) : unit =

@@ -91,10 +91,10 @@ type internal Rows<'Id> =
         /// The processes that renew their rows although they are not active or lack metadata, and that may belong to this service and
         /// want this lease.
         OutOfReach: 'Id[]
-        /// Whether the marks allow a claim. They always do without a witness, and while it fails.
+        /// Whether the reservations allow a claim. They always do without a witness, and while it fails.
         IsAdmitted: bool
-        /// The processes whose marks forbid it.
-        Marking: 'Id[]
+        /// The processes whose reservations forbid it.
+        Reserving: 'Id[]
     }
 
 /// R22.11: a member has granted the renewal that it granted last once more.

@@ -165,7 +165,7 @@ type internal Verdict<'Id> =
     | VotersSilent of silent: 'Id list
     /// R24.3: they are silent too, but the witness shows that they run.
     | VotersCutOff of running: 'Id list
-    /// R24.7: this member would claim, but has yet to store its mark or to read those of the others.
+    /// R24.7: this member would claim, but has yet to store its reservation or to read those of the others.
     | AwaitsWitness
     /// R22.2: the voters have gone while this member heard no holder, so others may have taken their place.
     | VotersUnknown

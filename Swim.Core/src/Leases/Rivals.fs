@@ -67,16 +67,16 @@ let shownByWitness (step: LeaseContext<'Id>) : 'Id[] =
 let isClearedByWitness (step: LeaseContext<'Id>) : bool =
     not step.Surroundings.IsWitnessUndecided && (shownByWitness step).Length = 0
 
-/// R24.7: a holder's mark stays for this long after its last renewal. That covers `SuccessionTime`, and the five seconds within which a
-/// successor stores its own mark or finds that its witness has failed.
+/// R24.7: a holder's reservation stays for this long after its last renewal. That covers `SuccessionTime`, and the five seconds within which a
+/// successor stores its own reservation or finds that its witness has failed.
 [<Literal>]
-let MarkLingerTime = 8L * LeaseState.Second
+let ReservationLingerTime = 8L * LeaseState.Second
 
-/// R24.7: a claim within this time after a holder's renewal is admitted by that holder's mark.
+/// R24.7: a claim within this time after a holder's renewal is admitted by that holder's reservation.
 [<Literal>]
 let private SuccessionTime = 3L * LeaseState.Second
 
-/// R24.7: whether the marks allow a claim after this poll.
+/// R24.7: whether the reservations allow a claim after this poll.
 let isAdmitted (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     let followsHolder (struct (_, reply): struct ('Id * Reply<'Id> option)) : bool =
         reply

@@ -20,22 +20,22 @@ let private noteNumber (step: LeaseContext<'Id>) (number: int64) : unit =
 
 let longestPromise (step: LeaseContext<'Id>) : int64 = max step.Vote.LongestPromise step.Times.PromiseTime
 
-let private marked (marks: struct ('Id * AwakeTime) list) : 'Id[] =
-    marks |> List.map (fun (struct (other, _)) -> other) |> List.toArray
+let private identitiesOf (departures: struct ('Id * AwakeTime) list) : 'Id[] =
+    departures |> List.map (fun (struct (other, _)) -> other) |> List.toArray
 
 let private newsOf (state: LeaseState<'Id>) : News<'Id> =
     {
         Electorate = state.Electorate
-        Left = marked state.Roster.Left
-        Ended = marked state.Roster.Ended
+        Left = identitiesOf state.Roster.Left
+        Ended = identitiesOf state.Roster.Ended
         Progress = state.Progress
         IsStopping = state.Jobs = 0
     }
 
 /// Whether a member in this state would still tell what it has told.
 let isCurrent (state: LeaseState<'Id>) (told: News<'Id>) : bool =
-    let areSame (marks: struct ('Id * AwakeTime) list) (others: 'Id[]) : bool =
-        marks.Length = others.Length && Array.forall (isIn marks) others
+    let areSame (departures: struct ('Id * AwakeTime) list) (others: 'Id[]) : bool =
+        departures.Length = others.Length && Array.forall (isIn departures) others
 
     obj.ReferenceEquals(told.Electorate, state.Electorate)
     && obj.ReferenceEquals(told.Progress, state.Progress)

@@ -253,7 +253,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
         try
         {
-            if (_inbox.Take(_extension, _tell) is { } next)
+            if (_inbox.Dequeue(_extension, _tell) is { } next)
             {
                 next();
                 return true;
@@ -270,7 +270,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     private bool ReadTopic(ITopicReader topic)
     {
-        var message = topic.Take();
+        var message = topic.Read();
 
         if (message is not null)
         {

@@ -39,7 +39,7 @@ internal sealed class ExtensionInbox
     }
 
     /// <summary>Returns the next thing to do, or null. Changes come first, so that the rest meets an extension that knows the members.</summary>
-    public Action? Take(Extension extension, Action<IReadOnlyCollection<NodeIdentity>> tell)
+    public Action? Dequeue(Extension extension, Action<IReadOnlyCollection<NodeIdentity>> tell)
     {
         using var scope = _lock.EnterScope();
 

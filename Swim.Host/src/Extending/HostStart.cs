@@ -21,13 +21,13 @@ internal sealed class HostStart(Func<ILogger> logger)
     private int _hasWarned;
 
     /// <summary>How long a call waits for the member before it logs why.</summary>
-    public TimeSpan Patience { get; set; } = MaxWait;
+    public TimeSpan TimeLimit { get; set; } = MaxWait;
 
     /// <summary>Whether the host has begun to start its services, so that the member will follow.</summary>
     public bool HasBegun => _hasBegun;
 
     /// <summary>Called where the host collects its services: all that it starts inherits the mark, and no request does.</summary>
-    public void MarkCaller() => _isPartOfIt.Value = true;
+    public void IncludeCaller() => _isPartOfIt.Value = true;
 
     public void Begin() => _hasBegun = true;
 
@@ -69,7 +69,7 @@ internal sealed class HostStart(Func<ILogger> logger)
 
     private async Task WarnIfStuckAsync(Task waiting, string call)
     {
-        await waiting.WaitAsync(Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await waiting.WaitAsync(TimeLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         if (!waiting.IsCompleted && !_isOver && Interlocked.Exchange(ref _hasWarned, 1) == 0)
         {

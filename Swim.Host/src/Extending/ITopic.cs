@@ -66,7 +66,7 @@ internal interface ITopicReader : ITopic, IDisposable
     int Returns { get; }
 
     /// <summary>Returns null if no message waits. The driver is then woken by the next one, by a return, and when the topic becomes ready.</summary>
-    SwimMessage? Take();
+    SwimMessage? Read();
 }
 
 /// <summary>A send, a publish or a call of an extension.</summary>

@@ -9,10 +9,10 @@ internal enum MemberPhase
     NotStarted,
 
     /// <summary>It tries its seeds, and does not know yet whether there is a cluster.</summary>
-    Joining,
+    Seeking,
 
     /// <summary>It knows another member, and waits for the names, tags and states of the cluster.</summary>
-    Syncing,
+    Fetching,
 
     /// <summary>It knows the cluster, or acts alone.</summary>
     Joined,
@@ -80,7 +80,7 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public string? Misconfiguration { get; init; }
 
     /// <summary>Whether it does not know yet if there is a cluster.</summary>
-    public bool IsJoining => Phase is MemberPhase.NotStarted or MemberPhase.Joining;
+    public bool IsSeeking => Phase is MemberPhase.NotStarted or MemberPhase.Seeking;
 
     /// <summary>Whether it lacks the metadata of a member while its join is incomplete. Otherwise such a member has published none, or is new.</summary>
     public bool AwaitsMetadata => IsJoinIncomplete && Snapshot!.LacksAnyMetadata();
@@ -91,8 +91,8 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
             { Stage: LifeStage.Stopped } => MemberPhase.Stopped,
             { IsDefunct: true } => MemberPhase.Left,
             { HasJoined: true } => MemberPhase.Joined,
-            { Stage: LifeStage.Seeking } => MemberPhase.Joining,
-            _ => MemberPhase.Syncing,
+            { Stage: LifeStage.Seeking } => MemberPhase.Seeking,
+            _ => MemberPhase.Fetching,
         };
 
     /// <summary>Whether the others show the same, so that only their snapshots may differ.</summary>

@@ -135,7 +135,7 @@ public static class SwimServiceCollectionExtensions
 
         SwimService Hosted(IServiceProvider provider)
         {
-            Service(provider).HostStart.MarkCaller();
+            Service(provider).HostStart.IncludeCaller();
             LogOutdatedPackages(provider);
             return Service(provider);
         }

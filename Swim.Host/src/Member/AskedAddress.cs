@@ -41,7 +41,7 @@ internal sealed class AskedAddress(NodeIdentity address)
     }
 
     /// <summary>Returns false if no request awaits the answer, so that forged answers cause no more packets than this member sends anyway.</summary>
-    public bool TryTakeAnswer(NodeIdentity member, bool isSelf, PacketChannel channel)
+    public bool TryAcceptAnswer(NodeIdentity member, bool isSelf, PacketChannel channel)
     {
         if (!_unanswered.Remove(channel))
         {

@@ -6,8 +6,8 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class FailedDials
 {
-    private const long FirstPause = 10 * TimeSpan.TicksPerMillisecond;
-    private const long MaxPause = TimeSpan.TicksPerSecond;
+    private const long FirstBackoff = 10 * TimeSpan.TicksPerMillisecond;
+    private const long MaxBackoff = TimeSpan.TicksPerSecond;
 
     private int _count;
 
@@ -16,9 +16,9 @@ internal sealed class FailedDials
     /// <summary>When the next attempt may begin.</summary>
     public long RetryAt { get; private set; }
 
-    public void Add(long now) => RetryAt = now + Math.Min(FirstPause << Math.Min(_count++, 16), MaxPause);
+    public void Add(long now) => RetryAt = now + Math.Min(FirstBackoff << Math.Min(_count++, 16), MaxBackoff);
 
-    public void EndPause() => RetryAt = 0;
+    public void EndBackoff() => RetryAt = 0;
 
     public void Clear() => (_count, RetryAt) = (0, 0);
 }

@@ -183,7 +183,7 @@ internal sealed partial class HostedMember : IGuardedMember
         new PathPacket(this, newcomer) { Purpose = StreamPurpose.Announce }.Send();
 
     void IGuardedMember.NoteHello(NodeIdentity sender, StreamConnection? connection) =>
-        Aliases.TakeHello(sender, ChannelOf(connection));
+        Aliases.OnHello(sender, ChannelOf(connection));
 
     void IGuardedMember.CountCopy() => Telemetry.Refused(SwimError.Replayed);
 

@@ -27,7 +27,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     private static readonly TimeSpan MinGap = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ControlTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan TrialPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TrialInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetrialPeriod = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<NodeIdentity, (int Requests, long Until)> _awaited = [];
@@ -76,14 +76,14 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     }
 
     /// <summary>Takes a packet that came over a stream, and returns whether it belongs to a trial.</summary>
-    public bool Take(in PacketHeader<NodeIdentity> header, StreamConnection connection)
+    public bool TryHandle(in PacketHeader<NodeIdentity> header, StreamConnection connection)
     {
         if (connection.IsForTrial)
         {
             // A member that has left gets a TurnUndead in place of an Ack.
             if (header.Kind is MessageKind.Ack or MessageKind.TurnUndead)
             {
-                TakeAnswer(header.Source, connection);
+                OnAnswer(header.Source, connection);
             }
 
             return true;
@@ -183,7 +183,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         }
     }
 
-    private void TakeAnswer(NodeIdentity sender, StreamConnection connection)
+    private void OnAnswer(NodeIdentity sender, StreamConnection connection)
     {
         var path = table.Find(sender);
         var trial = _trials.Find(one => one.Path == path);
@@ -195,7 +195,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         )
         {
             trial.Connection = connection;
-            TakeControl(trial, Now - askedAt);
+            OnControlAnswered(trial, Now - askedAt);
             return;
         }
 
@@ -213,7 +213,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         }
     }
 
-    private void TakeControl(Trial trial, long took)
+    private void OnControlAnswered(Trial trial, long took)
     {
         // The first control sets the gap, because its time includes the opening of a connection, which the long Ping needs too.
         trial.Gap ??= Math.Clamp(4 * took, MinGap.Ticks, MaxGap.Ticks);
@@ -236,7 +236,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     private void End(Trial trial)
     {
         _trials.Remove(trial);
-        trial.Path.NextTrialAt = member.Clock.After(TrialPause);
+        trial.Path.OnTrialEnded(nextTrialAt: member.Clock.After(TrialInterval));
 
         if (trial.Connection is { } connection)
         {
@@ -248,7 +248,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     {
         var wereLost = path.LongPackets != LongPackets.Pass;
         var areLost = verdict != LongPackets.Pass;
-        path.LongPackets = verdict;
+        path.OnVerdict(verdict);
 
         if (verdict == LongPackets.AreLost)
         {

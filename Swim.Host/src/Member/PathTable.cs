@@ -15,50 +15,102 @@ internal enum LongPackets
 /// <summary>What is known of the path to one address. Only <see cref="PeerPaths"/> and its parts use it.</summary>
 internal sealed class PeerPath(NodeIdentity peer)
 {
+    /// <summary>So many fallbacks in a row show that UDP is blocked. Random loss rarely causes them, because a Ping follows each.</summary>
+    public const int TcpFallbacksOfBlock = 3;
+
+    private long _nextFallbackAt;
+    private long _nextWarningAt;
+
     /// <summary>The latest process that is known at the address.</summary>
     public NodeIdentity Peer { get; private set; } = peer;
 
-    /// <summary>How often it has sent over a stream what usually is a datagram, since it last answered a datagram.</summary>
-    public int Detours { get; set; }
+    /// <summary>How often the peer has sent over a stream what usually is a datagram, since it last answered a datagram.</summary>
+    public int TcpFallbacks { get; private set; }
 
-    /// <summary>Detours before this time belong to the last one, or to the last answer.</summary>
-    public long NextDetourAt { get; set; }
-
-    /// <summary>Whether it has left a request unanswered, and has answered no datagram since.</summary>
-    public bool IsSilent { get; set; }
+    /// <summary>Whether the peer has left a request unanswered, and has answered no datagram since.</summary>
+    public bool IsSilent { get; private set; }
 
     public FailedDials Dials { get; } = new();
 
-    /// <summary>Whether the last of the failed dials got no answer at all, so that the next one may take seconds too.</summary>
-    public bool WasIgnored { get; set; }
+    /// <summary>Whether the latest dial that has failed got no answer, and so was not refused.</summary>
+    public bool WasIgnored { get; private set; }
 
     /// <summary>When a frame was last given to the transport.</summary>
-    public long FrameSentAt { get; set; } = -1;
+    public long FrameSentAt { get; private set; } = -1;
 
     /// <summary>When a packet last came over a stream.</summary>
-    public long FrameHeardAt { get; set; } = -1;
+    public long FrameHeardAt { get; private set; } = -1;
 
-    /// <summary>When its machine last refused a connection.</summary>
-    public long RefusedAt { get; set; } = -1;
+    /// <summary>When the peer's machine last refused a connection.</summary>
+    public long RefusedAt { get; private set; } = -1;
 
-    /// <summary>From when on a failed dial is logged again.</summary>
-    public long NextWarningAt { get; set; }
+    public LongPackets LongPackets { get; private set; }
 
-    public LongPackets LongPackets { get; set; }
+    /// <summary>The earliest time of another trial of long packets.</summary>
+    public long NextTrialAt { get; private set; }
 
-    /// <summary>From when on a doubt begins another trial of long packets.</summary>
-    public long NextTrialAt { get; set; }
-
-    /// <summary>A new process is not blamed for the faults of the former one.</summary>
+    /// <summary>Forgets the faults of the former process if a newer process has the address.</summary>
     public void Meet(NodeIdentity process)
     {
         if (process.Generation > Peer.Generation)
         {
             Peer = process;
-            (Detours, NextDetourAt, NextWarningAt) = (0, 0, 0);
+            (TcpFallbacks, _nextFallbackAt, _nextWarningAt) = (0, 0, 0);
             Dials.Clear();
         }
     }
+
+    /// <summary>The caller will repeat its request over a stream, so the next dial must not wait for a backoff.</summary>
+    public void OnUnansweredRequest()
+    {
+        IsSilent = true;
+        Dials.EndBackoff();
+    }
+
+    /// <param name="quietUntil">A fallback before this time was sent before the answer, and does not count.</param>
+    public void OnDatagramAnswer(long quietUntil) =>
+        (TcpFallbacks, IsSilent, _nextFallbackAt) = (0, false, quietUntil);
+
+    /// <summary>Returns false if the fallback follows the last one or the last answer too closely to count.</summary>
+    public bool TryCountFallback(long now, TimeSpan interval)
+    {
+        if (now < _nextFallbackAt)
+        {
+            return false;
+        }
+
+        TcpFallbacks = Math.Min(TcpFallbacks + 1, TcpFallbacksOfBlock);
+        _nextFallbackAt = now + interval.Ticks;
+        return true;
+    }
+
+    public void OnFrameSent(long now) => FrameSentAt = now;
+
+    public void OnFrameHeard(long now)
+    {
+        FrameHeardAt = now;
+        Dials.Clear();
+    }
+
+    public void OnRefusal(long now) => RefusedAt = now;
+
+    public void OnFailedDial(long now, bool isRefusal)
+    {
+        Dials.Add(now);
+        WasIgnored = !isRefusal;
+    }
+
+    /// <summary>Returns whether a failed dial may be logged now, which is so once a minute.</summary>
+    public bool TryWarn(long now)
+    {
+        var isDue = now >= _nextWarningAt;
+        _nextWarningAt = isDue ? now + TimeSpan.TicksPerMinute : _nextWarningAt;
+        return isDue;
+    }
+
+    public void OnVerdict(LongPackets verdict) => LongPackets = verdict;
+
+    public void OnTrialEnded(long nextTrialAt) => NextTrialAt = nextTrialAt;
 }
 
 /// <summary>The paths that have shown a fault. A path that has shown none has no entry, so a healthy cluster needs no memory here.</summary>

@@ -26,8 +26,8 @@ internal enum TcpSign
 /// Owns what a member knows of its paths to others: whether datagrams pass (R16.8), whether streams pass (R16.9), what a closed port proves
 /// (R16.10), and whether long packets pass (R16.11).
 /// <para>
-/// Only an answer by datagram shows that datagrams get to a member, because a port can be closed in one direction. A member that sends
-/// over a stream what usually is a datagram makes a <i>detour</i>, which shows that the two may lack them. A wrong doubt costs only copies.
+/// Only an answer by datagram shows that datagrams get to a member, because a port can be closed in one direction. A <i>TCP fallback</i> is a
+/// packet that usually is a datagram and has come over a stream. It puts UDP between the two members in doubt. A wrong doubt costs only copies.
 /// </para>
 /// </summary>
 internal sealed class PeerPaths : Feature
@@ -35,15 +35,11 @@ internal sealed class PeerPaths : Feature
     // A member whose datagrams get through receives two in a probe period, and at least one in eight (R14.1).
     private const int SilentPeriods = 8;
 
-    // Random loss rarely causes so many in a row, because each is followed by a Ping.
-    private const int DetoursOfBlock = 3;
-
     // Each greeting takes a connection. The members of a larger cluster learn from their probes.
     private const int MaxGreetedMembers = 64;
 
     // A feature may repeat its request when it hears of the failure, so time must pass in between.
     private static readonly TimeSpan FailureDelay = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan WarningPause = TimeSpan.FromMinutes(1);
 
     private readonly HostedMember _member;
     private readonly PathTable _table = new();
@@ -121,7 +117,7 @@ internal sealed class PeerPaths : Feature
 
         if (failure.IsRefusal)
         {
-            path?.RefusedAt = Now;
+            path?.OnRefusal(Now);
             _ports.LookAgain();
             _member.Notice(new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, other));
         }
@@ -135,12 +131,10 @@ internal sealed class PeerPaths : Feature
             return;
         }
 
-        path.Dials.Add(Now);
-        path.WasIgnored = !failure.IsRefusal;
+        path.OnFailedDial(Now, failure.IsRefusal);
 
-        if (failure.Purpose != StreamPurpose.Copy && Now >= path.NextWarningAt)
+        if (failure.Purpose != StreamPurpose.Copy && path.TryWarn(Now))
         {
-            path.NextWarningAt = _member.Clock.After(WarningPause);
             var advice = failure.IsRefusal
                 ? "Its process has ended, or a proxy or a firewall refuses the connection."
                 : "If it is up, do firewalls let TCP through to its port?";
@@ -167,8 +161,7 @@ internal sealed class PeerPaths : Feature
         }
         else if (ProvesDatagrams(header.Kind) && _table.Find(header.Source) is { } path)
         {
-            (path.Detours, path.IsSilent) = (0, false);
-            path.NextDetourAt = _member.Clock.After(_member.Options.Config.ProbeRtt);
+            path.OnDatagramAnswer(quietUntil: _member.Clock.After(_member.Options.Config.ProbeRtt));
         }
     }
 
@@ -176,7 +169,7 @@ internal sealed class PeerPaths : Feature
     public Carriers CarriersOf(NodeIdentity to, ReadOnlySpan<byte> packet)
     {
         var path = _table.Find(to);
-        var isDoubted = path is { Detours: > 0 } or { IsSilent: true };
+        var isDoubted = path is { TcpFallbacks: > 0 } or { IsSilent: true };
 
         if (
             !(isDoubted || (HearsOnlyStreams && (_member.IsDefunct || _member.IsActive(to))))
@@ -209,7 +202,7 @@ internal sealed class PeerPaths : Feature
             || purpose is not (StreamPurpose.Exchange or StreamPurpose.Copy)
         )
         {
-            path?.FrameSentAt = Now;
+            path?.OnFrameSent(Now);
             return true;
         }
 
@@ -258,8 +251,8 @@ internal sealed class PeerPaths : Feature
         while (_pings.TryDequeue(out var ping))
         {
             // A greeting is needless if the member has come over a stream meanwhile, and a Ping if it has answered a datagram.
-            var hasDetoured = _table.Find(ping.To) is { Detours: > 0 };
-            var isNeeded = ping.Over is null ? hasDetoured : !hasDetoured && HearsOnlyStreams;
+            var hasFallenBack = _table.Find(ping.To) is { TcpFallbacks: > 0 };
+            var isNeeded = ping.Over is null ? hasFallenBack : !hasFallenBack && HearsOnlyStreams;
 
             if (isNeeded && _member.IsActive(ping.To) && !_member.IsDefunct)
             {
@@ -291,32 +284,27 @@ internal sealed class PeerPaths : Feature
     private bool HeardDatagramShortlyBefore(long time) =>
         time - _lastDatagramAt <= SilentPeriods * _member.Options.Config.ProbePeriod.Ticks;
 
-    private bool IsBlocked(PeerPath path) => path.Detours >= (HearsOnlyStreams ? 1 : DetoursOfBlock);
+    private bool IsBlocked(PeerPath path) =>
+        path.TcpFallbacks >= (HearsOnlyStreams ? 1 : PeerPath.TcpFallbacksOfBlock);
 
     private void NoteFrame(in PacketHeader<NodeIdentity> header, StreamConnection connection)
     {
         _lastFrameAt = Now;
-        var isOfTrial = _trials.Take(header, connection);
-        var isDetour = !isOfTrial && !IsExchange(header.Kind) && _member.IsActive(header.Source);
+        var isOfTrial = _trials.TryHandle(header, connection);
+        var isFallback = !isOfTrial && !IsExchange(header.Kind) && _member.IsActive(header.Source);
 
-        if ((isDetour ? _table.FindOrAdd(header.Source) : _table.Find(header.Source)) is not { } path)
+        if ((isFallback ? _table.FindOrAdd(header.Source) : _table.Find(header.Source)) is not { } path)
         {
             return;
         }
 
-        path.FrameHeardAt = Now;
-        path.Dials.Clear();
+        path.OnFrameHeard(Now);
+        var hasCounted = isFallback && path.TryCountFallback(Now, _member.Options.Config.ProbeRtt);
 
-        if (isDetour && Now >= path.NextDetourAt)
+        // The answer to this Ping ends a doubt that one lost datagram has raised.
+        if (hasCounted && !HearsOnlyStreams)
         {
-            path.Detours = Math.Min(path.Detours + 1, DetoursOfBlock);
-            path.NextDetourAt = _member.Clock.After(_member.Options.Config.ProbeRtt);
-
-            // Its answer ends a doubt that one lost datagram has raised.
-            if (!HearsOnlyStreams)
-            {
-                Ping(header.Source, over: null);
-            }
+            Ping(header.Source, over: null);
         }
     }
 

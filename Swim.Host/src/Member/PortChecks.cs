@@ -16,8 +16,8 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 {
     // An answer over a new stream takes up to three round trips, and the time to handle them.
     private const int RoundTripsOfStream = 4;
-    private static readonly TimeSpan MinPatience = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MinSilence = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromMilliseconds(500);
 
     // Windows reports a refusal only after two seconds.
     private static readonly TimeSpan RefusalTimeout = StreamSettings.ConnectTimeoutOn(isWindows: true);
@@ -39,8 +39,7 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
         var beganAt = Now;
         var path = member.CanDoWithoutDatagrams ? table.FindOrAdd(other) : null;
-        path?.IsSilent = true;
-        path?.Dials.EndPause();
+        path?.OnUnansweredRequest();
         CheckPort(other, Judge);
 
         void Judge(PortVerdict verdict)
@@ -153,9 +152,9 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
             }.Send();
         }
 
-        var needsRefusal = path.Detours > 0 || paths.HearsOnlyStreams;
-        var patience = Math.Min(MinPatience.Ticks + (RoundTripsOfStream * (Now - since)), MaxPatience.Ticks);
-        var until = Now + (needsRefusal ? RefusalTimeout.Ticks : patience);
+        var needsRefusal = path.TcpFallbacks > 0 || paths.HearsOnlyStreams;
+        var silence = Math.Min(MinSilence.Ticks + (RoundTripsOfStream * (Now - since)), MaxSilence.Ticks);
+        var until = Now + (needsRefusal ? RefusalTimeout.Ticks : silence);
         Await(new ClosedPort(path, since, until, needsRefusal, ended));
     }
 

@@ -16,7 +16,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
     private const int MaxAddresses = 4096;
 
     private const int FirstRequests = 30;
-    private static readonly TimeSpan RequestPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(50);
 
     // The keys are the numbers of the addresses in referrals.
     private readonly Dictionary<ulong, AskedAddress> _asked = [];
@@ -72,12 +72,12 @@ internal sealed class SeedAliases(HostedMember member) : Feature
 
         if (named.HasSameAddress(member.Identity))
         {
-            return TryTakeAnswer(_asked.GetValueOrDefault(named.Generation), sender, connection);
+            return TryAcceptAnswer(_asked.GetValueOrDefault(named.Generation), sender, connection);
         }
 
         if (sender == member.Identity)
         {
-            return TryTakeAnswer(Find(named), sender, connection);
+            return TryAcceptAnswer(Find(named), sender, connection);
         }
 
         if (!Referral.IsRequest(announce) || sender.HasSameAddress(member.Identity))
@@ -96,7 +96,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
     }
 
     /// <summary>A seed of an earlier release sends no referral. But with keys, its Hello names the address that it advertises (R18.2).</summary>
-    public void TakeHello(NodeIdentity sender, PacketChannel channel)
+    public void OnHello(NodeIdentity sender, PacketChannel channel)
     {
         var address = NodeIdentity.Unknown(sender.EndPoint);
 
@@ -127,7 +127,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
             if (NeedsRequest(alias))
             {
                 _requests++;
-                DueAt = member.Clock.After(RequestPause);
+                DueAt = member.Clock.After(RequestInterval);
                 Ask(alias.Address, alias.Channel);
                 AskAgainSoon(alias);
                 return;
@@ -142,7 +142,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         member.Life.Now is not ({ IsDefunct: true } or { HasMetNobody: true, CanServe: true })
         && (!AreExplored || alias.MayReachOnlySelf);
 
-    private bool TryTakeAnswer(AskedAddress? asked, NodeIdentity reached, StreamConnection? connection)
+    private bool TryAcceptAnswer(AskedAddress? asked, NodeIdentity reached, StreamConnection? connection)
     {
         if (asked is null)
         {
@@ -157,7 +157,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
             member.Close(connection);
         }
 
-        if (asked.TryTakeAnswer(reached, isSelf, channel))
+        if (asked.TryAcceptAnswer(reached, isSelf, channel))
         {
             if (!isSelf && member.Snapshot.StandingOf(reached) != Standing.Active)
             {
@@ -187,7 +187,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         if (NeedsRequest(alias) && !_toAsk.Contains(alias))
         {
             _toAsk.Enqueue(alias);
-            DueAt = Math.Min(DueAt, member.Clock.After(RequestPause));
+            DueAt = Math.Min(DueAt, member.Clock.After(RequestInterval));
         }
     }
 

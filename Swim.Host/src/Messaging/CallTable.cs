@@ -121,7 +121,7 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
         }
     }
 
-    public bool TryTakeCall(
+    public bool TryAcceptCall(
         PeerChannel channel,
         ulong id,
         string name,
@@ -172,7 +172,7 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
         return true;
     }
 
-    public bool TryTakeReply(PeerChannel channel, ReadOnlySpan<byte> body)
+    public bool TryReadReply(PeerChannel channel, ReadOnlySpan<byte> body)
     {
         var reader = new FieldReader(body);
         var id = reader.ReadNumber<ulong>();
@@ -202,7 +202,7 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
         return true;
     }
 
-    public void TakeCancel(PeerChannel channel, ulong id)
+    public void OnCancel(PeerChannel channel, ulong id)
     {
         if (channel.IncomingCalls.TryGetValue(id, out var call))
         {

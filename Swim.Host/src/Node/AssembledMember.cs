@@ -54,6 +54,8 @@ internal sealed class AssembledMember
         Member.Guard.KeysOfAbsent = Keys.Rotation.KeysOfAbsent;
         Lifetimes = new StateLifetimes(Member);
         Handovers = new(Member, world.StopClock, Lifetimes, () => Joiner?.Seeds ?? AskedSeeds.None);
+        var copies = new AgelessCopies(Member, Handovers.Sender.SendIfDatagram);
+        Handovers.Gossiped += copies.NoteGossip;
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
         EndWatch = new EndWatch(Member, world.PostToMessenger);
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
@@ -68,6 +70,7 @@ internal sealed class AssembledMember
             new ClockFollower(Member),
             new Displacements(Member),
             .. Handovers.Features,
+            copies,
             new Arrival(Member, Joiner),
             Joiner,
             silent,

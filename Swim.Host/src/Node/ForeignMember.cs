@@ -19,9 +19,9 @@ internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IConte
         var areOthersGone = cluster.Hints.Any(hint => hint.Kind == SwimHintKind.OthersGone);
         var phase =
             snapshot.ConnectionState == ConnectionState.Defunct ? MemberPhase.Left
-            : isJoining ? MemberPhase.Joining
+            : isJoining ? MemberPhase.Seeking
             : hasJoined ? MemberPhase.Joined
-            : MemberPhase.Syncing;
+            : MemberPhase.Fetching;
         return new MemberView(phase, snapshot) { Reach = areOthersGone ? Reach.OthersGone : Reach.Normal };
     }
 

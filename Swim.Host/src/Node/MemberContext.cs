@@ -234,7 +234,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         Task Begin()
         {
             // The start of the host may wait for this work, which therefore must not wait for the member.
-            HostStart.MarkCaller();
+            HostStart.IncludeCaller();
             return work();
         }
     }

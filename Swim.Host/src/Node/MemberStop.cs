@@ -77,16 +77,9 @@ internal sealed class MemberStop(
         var steps = Handover.Steps;
         var leaves = member.Options.LeaveOnDispose;
 
-        if (leaves && !Member.Snapshot.HasLeft && !await LeaveAsync(limit.Token).ConfigureAwait(false))
+        if (leaves && !Member.Snapshot.HasLeft)
         {
-            Log.LeaveTimedOut(Member.Logger, Times.LeaveTimeout);
-        }
-        else if (leaves && !Member.Snapshot.HasLeft)
-        {
-            // A member of an earlier release is still taking the data.
-            await AwaitRoundAsync(Handover.WhenLeft, steps, limit.Token, shutdown).ConfigureAwait(false);
-            limit.Ensure(Times.Disposal);
-            await TryWaitAsync(Do(Handover.Hurry), Times.Announcement, limit.Token).ConfigureAwait(false);
+            await LeaveInDisposalAsync(steps, limit, shutdown).ConfigureAwait(false);
         }
 
         // A node that does not leave is meant to look like a crash, so it says no farewell on its channels either.
@@ -95,7 +88,7 @@ internal sealed class MemberStop(
 
         if (isOrderly)
         {
-            await context.Messenger.StopAsync(Times.LastCalls, limit.Token).ConfigureAwait(false);
+            await context.Messenger.StopAsync(Times.PendingCalls, limit.Token).ConfigureAwait(false);
         }
 
         context.Messenger.Close();
@@ -148,8 +141,7 @@ internal sealed class MemberStop(
                 .ConfigureAwait(false)
         )
         {
-            await TryWaitAsync(Do(Handover.Hurry), Times.Announcement, CancellationToken.None)
-                .ConfigureAwait(false);
+            await TryAnnounceAsync(Handover.Hurry, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -161,6 +153,24 @@ internal sealed class MemberStop(
     {
         Handover.Hurry();
         Member.Rejoin();
+    }
+
+    /// <param name="steps">The count of the handover's steps at the beginning of the disposal.</param>
+    private async Task LeaveInDisposalAsync(int steps, StopDeadline limit, CancellationToken shutdown)
+    {
+        var hasLoopAnswered = await LeaveAsync(limit.Token).ConfigureAwait(false);
+
+        if (!hasLoopAnswered)
+        {
+            Log.LeaveTimedOut(Member.Logger, Times.LeaveTimeout);
+        }
+        else if (!Member.Snapshot.HasLeft)
+        {
+            // A member of an earlier release is still receiving the data, and would refuse it after the leave.
+            await AwaitRoundAsync(Handover.WhenLeft, steps, limit.Token, shutdown).ConfigureAwait(false);
+            limit.Ensure(Times.Disposal);
+            await TryAnnounceAsync(Handover.Hurry, limit.Token).ConfigureAwait(false);
+        }
     }
 
     private async Task EndExtensionsAsync(CancellationToken limit)
@@ -180,14 +190,13 @@ internal sealed class MemberStop(
     {
         if (!Member.Life.Now.HasJoined && context.Messenger.Used.IsCompleted)
         {
-            var patience = Times.Patience(member.Options.Config.ProbeRtt);
-            await TryWaitAsync(LeaveUnlessJoining, patience, limit).ConfigureAwait(false);
+            var timeout = Times.AnswerTimeout(member.Options.Config.ProbeRtt);
+            await TryWaitAsync(LeaveUnlessJoining, timeout, limit).ConfigureAwait(false);
         }
 
         member.Post(() => Handover.Begin(isStopping: true));
         return await TryWaitAsync(Handover.WhenLeft, Times.RoundBeforeLeave, limit).ConfigureAwait(false)
-            || await TryWaitAsync(Do(Handover.HurryUnlessNeeded), Times.Announcement, limit)
-                .ConfigureAwait(false);
+            || await TryAnnounceAsync(Handover.HurryUnlessNeeded, limit).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -240,6 +249,18 @@ internal sealed class MemberStop(
         return reached.IsCompleted;
     }
 
+    /// <summary>Has the loop announce the leave, and returns false if the loop does not do that in time.</summary>
+    private Task<bool> TryAnnounceAsync(Action announce, CancellationToken limit) =>
+        TryWaitAsync(
+            done =>
+            {
+                announce();
+                done();
+            },
+            Times.Announcement,
+            limit
+        );
+
     private async Task<bool> TryWaitAsync(Action<Action> when, TimeSpan time, CancellationToken limit)
     {
         var reached = WatchAsync(when);
@@ -261,6 +282,4 @@ internal sealed class MemberStop(
         member.Post(() => when(() => scheduler.Post(reached.SetResult)));
         return reached.Task;
     }
-
-    private static Action<Action> Do(Action request) => done => (request + done)();
 }

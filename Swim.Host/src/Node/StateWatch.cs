@@ -49,7 +49,7 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
         var watch = create();
         using var reader = watch.Subscribe(changes);
 
-        for (var news = watch.CatchUp(reader); ; news = watch.TakeNext(reader))
+        for (var news = watch.CatchUp(reader); ; news = watch.ReadNext(reader))
         {
             foreach (var value in news)
             {
@@ -92,12 +92,12 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     public IEnumerable<SwimSharedValue> CatchUp(Feed<SharedItem<NodeIdentity>>.Reader reader)
     {
         // No change is queued meanwhile, so the state has all skipped changes, and none that follows is older than the state.
-        var (lost, data) = reader.SkipAll(() => (TakeLostKeys(), Data));
+        var (lost, data) = reader.SkipAll(() => (DrainLostKeys(), Data));
         return Compare(data, lost);
     }
 
     /// <summary>Returns what the next change means for the reader. The previous result must have been read to its end.</summary>
-    public IEnumerable<SwimSharedValue> TakeNext(Feed<SharedItem<NodeIdentity>>.Reader reader)
+    public IEnumerable<SwimSharedValue> ReadNext(Feed<SharedItem<NodeIdentity>>.Reader reader)
     {
         var (next, missed) = reader.Take(skipsAllAfterLoss: true);
         return next is null || missed > 0 ? CatchUp(reader) : Report(next.Key, next);
@@ -112,7 +112,7 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
         _lost = _lost?.Count > MaxLostKeys ? null : _lost;
     }
 
-    private HashSet<string>? TakeLostKeys()
+    private HashSet<string>? DrainLostKeys()
     {
         using var scope = _lostLock.EnterScope();
         (var lost, _lost) = (_lost, new(StringComparer.Ordinal));

@@ -34,7 +34,7 @@ internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
     public TimeSpan LastWork => LeaveTimeout / 2;
 
     /// <summary>For the calls and the waiting messages that hold up the farewell.</summary>
-    public TimeSpan LastCalls => 0.75 * LeaveTimeout;
+    public TimeSpan PendingCalls => 0.75 * LeaveTimeout;
 
     /// <summary>For the registered handlers to read the messages that have arrived.</summary>
     public TimeSpan Handlers => LeaveTimeout;
@@ -49,5 +49,5 @@ internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
     public TimeSpan StarvedExit => 3 * LeaveTimeout;
 
     /// <summary>For silent members while no data is at stake, and for the end of a join that has begun.</summary>
-    public TimeSpan Patience(TimeSpan probeRtt) => probeRtt < Stall ? probeRtt : Stall;
+    public TimeSpan AnswerTimeout(TimeSpan probeRtt) => probeRtt < Stall ? probeRtt : Stall;
 }

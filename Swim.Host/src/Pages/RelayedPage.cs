@@ -9,7 +9,7 @@ namespace Swim.Host;
 internal sealed class RelayedPage(Func<PageQuery, Task<JsonElement>> fetch)
 {
     // Different texts cannot share a result, so they take turns. The pause uses the system clock, like RecentResult.
-    private static readonly TimeSpan SearchPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly RecentResult<JsonElement> _whole = new(() => fetch(new()));
     private readonly RecentResult<JsonElement> _brief = new(() => fetch(new(IsBrief: true)));
@@ -35,7 +35,7 @@ internal sealed class RelayedPage(Func<PageQuery, Task<JsonElement>> fetch)
         {
             if (_lastSearch?.Query != query)
             {
-                await Task.Delay(SearchPause, stop).ConfigureAwait(false);
+                await Task.Delay(SearchInterval, stop).ConfigureAwait(false);
                 _lastSearch = (query, new RecentResult<JsonElement>(() => fetch(query)));
             }
 

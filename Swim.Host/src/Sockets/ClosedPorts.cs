@@ -56,7 +56,7 @@ internal sealed class ClosedPorts
 
             if (error is not (SocketError.Success or SocketError.WouldBlock))
             {
-                _thread.Post(() => Take(socket, endPoint, error));
+                _thread.Post(() => OnError(socket, endPoint, error));
             }
         }
         catch (ObjectDisposedException)
@@ -103,7 +103,7 @@ internal sealed class ClosedPorts
         }
     }
 
-    private void Take(Socket socket, IPEndPoint endPoint, SocketError error)
+    private void OnError(Socket socket, IPEndPoint endPoint, SocketError error)
     {
         Answered(socket, endPoint, error);
         EndIfAllClosed();
@@ -163,7 +163,7 @@ internal sealed class ClosedPorts
 
             if (error != SocketError.WouldBlock)
             {
-                check.Take(socket, endPoint, error);
+                check.OnError(socket, endPoint, error);
             }
         }
 

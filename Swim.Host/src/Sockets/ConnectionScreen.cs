@@ -7,7 +7,7 @@ namespace Swim.Host;
 /// <param name="report">Is called with a refused address, at most ten times a second, because each call is queued for the loop.</param>
 internal sealed class ConnectionScreen(NetworkSet networks, Action<NodeIdentity> report)
 {
-    private static readonly TimeSpan ReportPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(100);
 
     private TimeSpan _nextReportAt;
 
@@ -20,7 +20,7 @@ internal sealed class ConnectionScreen(NetworkSet networks, Action<NodeIdentity>
 
         if (now >= _nextReportAt && remote.Port != 0 && !SwimNodeOptions.IsAny(remote.Address))
         {
-            _nextReportAt = now + ReportPause;
+            _nextReportAt = now + ReportInterval;
             report(NodeIdentity.Unknown(remote));
         }
 

@@ -7,13 +7,13 @@ namespace Swim.Host;
 internal sealed class PendingWork
 {
     // The application's code may block, or wait for the very clock that waits for it.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan UsualLimit = TimeSpan.FromSeconds(2);
 
     // A member's own work waits for neither, but its first compilation can take many seconds on a busy machine.
-    private static readonly TimeSpan OwnPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan OwnLimit = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<object, (long BegunAt, TimeSpan Patience)> _open = new(
+    private readonly Dictionary<object, (long BegunAt, TimeSpan Limit)> _open = new(
         ReferenceEqualityComparer.Instance
     );
 
@@ -25,7 +25,7 @@ internal sealed class PendingWork
             lock (_lock)
             {
                 return _open.Values.All(work =>
-                    TimeProvider.System.GetElapsedTime(work.BegunAt) > work.Patience
+                    TimeProvider.System.GetElapsedTime(work.BegunAt) > work.Limit
                 );
             }
         }
@@ -37,7 +37,7 @@ internal sealed class PendingWork
     {
         lock (_lock)
         {
-            _open.TryAdd(work, (TimeProvider.System.GetTimestamp(), isOwn ? OwnPatience : Patience));
+            _open.TryAdd(work, (TimeProvider.System.GetTimestamp(), isOwn ? OwnLimit : UsualLimit));
         }
     }
 

@@ -6,7 +6,7 @@ namespace Swim.Host;
 /// </summary>
 internal static class Pool
 {
-    private static readonly TimeSpan KeepAlivePause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan KeepAliveInterval = TimeSpan.FromMilliseconds(500);
 
     private static bool _wasRefused;
 
@@ -95,7 +95,7 @@ internal static class Pool
 
         while (true)
         {
-            Thread.Sleep(KeepAlivePause);
+            Thread.Sleep(KeepAliveInterval);
 
             if (Volatile.Read(ref hasRun))
             {

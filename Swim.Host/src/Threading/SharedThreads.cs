@@ -72,7 +72,7 @@ internal sealed class SharedThreads(Action<string, Action> start, Func<bool> exp
         lock (_lock)
         {
             _starting--;
-            work = TakeOrBecomeIdle(worker);
+            work = DequeueOrBecomeIdle(worker);
         }
 
         while ((work ?? WaitForWork(worker)) is { } next)
@@ -81,12 +81,12 @@ internal sealed class SharedThreads(Action<string, Action> start, Func<bool> exp
 
             lock (_lock)
             {
-                work = TakeOrBecomeIdle(worker);
+                work = DequeueOrBecomeIdle(worker);
             }
         }
     }
 
-    private Action? TakeOrBecomeIdle(Worker worker)
+    private Action? DequeueOrBecomeIdle(Worker worker)
     {
         if (_waiting.TryDequeue(out var work))
         {

@@ -6,7 +6,7 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class ThreadStarter
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     // The first one stays until its thread runs.
     private readonly Queue<(string Name, Action Work)> _waiting = [];
@@ -105,7 +105,7 @@ internal sealed class ThreadStarter
     public void Launch(string name, Action work) =>
         _launch(new Thread(work.Invoke) { Name = name, IsBackground = true });
 
-    private void RetryLater() => _retry.Change(RetryPause, Timeout.InfiniteTimeSpan);
+    private void RetryLater() => _retry.Change(RetryDelay, Timeout.InfiniteTimeSpan);
 
     /// <summary>Tries the first waiting thread again. The next one follows at once if that has worked.</summary>
     private void Retry()

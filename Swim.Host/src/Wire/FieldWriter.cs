@@ -30,19 +30,19 @@ internal ref struct FieldWriter
     public readonly byte[] ToArray() => _array?.Length == _length ? _array : Written.ToArray();
 
     public void WriteNumber<T>(T number)
-        where T : IBinaryInteger<T> => number.WriteLittleEndian(Take(number.GetByteCount()));
+        where T : IBinaryInteger<T> => number.WriteLittleEndian(Allocate(number.GetByteCount()));
 
     public void WriteFlag(bool flag) => WriteNumber(Convert.ToByte(flag));
 
     /// <summary>Writes bytes without their length.</summary>
-    public void WriteBytes(scoped ReadOnlySpan<byte> bytes) => bytes.CopyTo(Take(bytes.Length));
+    public void WriteBytes(scoped ReadOnlySpan<byte> bytes) => bytes.CopyTo(Allocate(bytes.Length));
 
     /// <summary>Writes a text in UTF-8, after its length in two bytes.</summary>
     public void WriteText(string text)
     {
         var length = Encoding.UTF8.GetByteCount(text);
         WriteNumber(checked((ushort)length));
-        Encoding.UTF8.GetBytes(text, Take(length));
+        Encoding.UTF8.GetBytes(text, Allocate(length));
     }
 
     /// <summary>
@@ -71,7 +71,7 @@ internal ref struct FieldWriter
         }
     }
 
-    private Span<byte> Take(int count)
+    private Span<byte> Allocate(int count)
     {
         if (count > _buffer.Length - _length)
         {

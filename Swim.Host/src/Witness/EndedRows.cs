@@ -18,7 +18,7 @@ internal sealed class EndedRows
 
     /// <summary>Takes a read, and returns whether it shows a renewal of such a row.</summary>
     /// <param name="isSettled">Whether a process no longer matters, because it has left or is in contact again.</param>
-    public bool Take(WitnessRow[] rows, Predicate<NodeIdentity> isSettled)
+    public bool OnRead(WitnessRow[] rows, Predicate<NodeIdentity> isSettled)
     {
         var isRenewed = false;
 

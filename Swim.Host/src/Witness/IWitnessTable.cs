@@ -4,12 +4,12 @@ namespace Swim.Host;
 /// <param name="Member">Its identity, which is the key of the row.</param>
 /// <param name="Renewals">One more than the last renewal that the database has acknowledged.</param>
 /// <param name="Removals">How many removals its caches have made.</param>
-/// <param name="Marks">R24.7: the leases that it has marked; null in a row of a release without marks.</param>
+/// <param name="Reservations">R24.7: the leases that it has reserved; null in a row of a release without reservations.</param>
 internal readonly record struct WitnessRow(
     NodeIdentity Member,
     long Renewals,
     long Removals,
-    WitnessMarks? Marks
+    WitnessReservations? Reservations
 );
 
 /// <summary>
@@ -30,7 +30,7 @@ internal interface IWitnessTable
     Task<bool> RenewAsync(WitnessRow row, long vote, DateTimeOffset now);
 
     /// <summary>R24.2: gives a vote to the asker unless another has it, and opens the next one. Returns whether the asker has it.</summary>
-    Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker);
+    Task<bool> ClaimVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker);
 
     Task<WitnessRow[]> ReadAsync(string cluster);
 

@@ -15,19 +15,19 @@ internal sealed record WitnessVotes(long? Open, long[] Won, bool HasFailed);
 /// <param name="QuietUntil">It has made none from then until this time; null if that is not known yet.</param>
 /// <param name="StillFor">How long the reads have shown it unchanged.</param>
 /// <param name="KnownFor">How long ago a read first showed it.</param>
-/// <param name="Marks">R24.7: the marks that the last read has shown; null if the process is of a release without marks.</param>
+/// <param name="Reservations">R24.7: the reservations that the last read has shown; null if the process is of a release without reservations.</param>
 internal sealed record WatchedRow(
     bool IsRenewed,
     long ChangedAt,
     long? QuietUntil,
     TimeSpan StillFor,
     TimeSpan KnownFor,
-    WitnessMarks? Marks
+    WitnessReservations? Reservations
 );
 
 /// <summary>The rows of the other processes after one read.</summary>
 /// <param name="Rows">What the reads have shown of each process.</param>
-/// <param name="AfterVersion">R24.7: the version of this member's marks that was stored before the read began.</param>
+/// <param name="AfterVersion">R24.7: the version of this member's reservations that was stored before the read began.</param>
 internal sealed record WitnessRead(IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows, long AfterVersion);
 
 /// <summary>
@@ -41,12 +41,12 @@ internal sealed class MemberWitness
     private volatile ExtensionDriver<WitnessKeeper>? _keeper;
     private volatile WitnessVotes _votes = new(null, [], HasFailed: false);
     private volatile WitnessRead? _lastRead;
-    private volatile OwnMarks _marks = new(WitnessMarks.None, Version: 0);
+    private volatile OwnReservations _reservations = new(WitnessReservations.None, Version: 0);
     private volatile bool _hasCache;
     private long _removals;
     private long _storedVersion;
 
-    /// <summary>Is raised when the votes, the rows or the stored marks change. That happens under the lock of the witness, so a handler must only post.</summary>
+    /// <summary>Is raised when the votes, the rows or the stored reservations change. That happens under the lock of the witness, so a handler must only post.</summary>
     public event Action? Changed;
 
     public bool IsPresent => _keeper is not null;
@@ -63,9 +63,9 @@ internal sealed class MemberWitness
     public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows =>
         _lastRead?.Rows ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
 
-    public OwnMarks Marks => _marks;
+    public OwnReservations Reservations => _reservations;
 
-    /// <summary>The version of the marks that the database has acknowledged last.</summary>
+    /// <summary>The version of the reservations that the database has acknowledged last.</summary>
     public long StoredVersion => Volatile.Read(ref _storedVersion);
 
     public bool HasCache => _hasCache;
@@ -107,10 +107,10 @@ internal sealed class MemberWitness
     /// <summary>A cache of this member has removed an entry.</summary>
     public void CountRemoval() => Interlocked.Increment(ref _removals);
 
-    /// <summary>R24.7: has these marks written with an early renewal.</summary>
-    public void Store(OwnMarks marks)
+    /// <summary>R24.7: has these reservations written with an early renewal.</summary>
+    public void Store(OwnReservations reservations)
     {
-        _marks = marks;
+        _reservations = reservations;
         Post(keeper => keeper.RenewEarly());
     }
 

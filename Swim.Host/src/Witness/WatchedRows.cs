@@ -27,7 +27,7 @@ internal sealed class WatchedRows(TimeProvider clock)
     /// <param name="rows">The rows of the other processes.</param>
     /// <param name="beganAt">The timestamp at which the read began.</param>
     /// <param name="endedAt">The timestamp at which it ended.</param>
-    public void Take(IEnumerable<WitnessRow> rows, long beganAt, long endedAt)
+    public void OnRead(IEnumerable<WitnessRow> rows, long beganAt, long endedAt)
     {
         _histories = rows.DistinctBy(row => row.Member)
             .ToDictionary(row => row.Member, row => UpdateHistory(row, beganAt, endedAt));
@@ -39,7 +39,7 @@ internal sealed class WatchedRows(TimeProvider clock)
                 one.Value.QuietUntil,
                 clock.GetElapsedTime(one.Value.StillSince, beganAt),
                 clock.GetElapsedTime(one.Value.FirstSeenAt, beganAt),
-                one.Value.Row.Marks
+                one.Value.Row.Reservations
             )
         );
     }
@@ -53,7 +53,7 @@ internal sealed class WatchedRows(TimeProvider clock)
         }
         else if (row != history.Row)
         {
-            TakeRenewal(history, row, endedAt);
+            OnRenewal(history, row, endedAt);
         }
         else if (clock.GetElapsedTime(history.StillSince, beganAt) >= Lifetime)
         {
@@ -73,7 +73,7 @@ internal sealed class WatchedRows(TimeProvider clock)
     /// it takes the count of a renewal only after the one before has been stored. So if a read has shown renewal n, the count of renewal
     /// n + 2 was taken after that read began.
     /// </summary>
-    private static void TakeRenewal(History history, WitnessRow row, long endedAt)
+    private static void OnRenewal(History history, WitnessRow row, long endedAt)
     {
         if (row.Removals != history.Row.Removals)
         {

@@ -51,7 +51,7 @@ internal sealed class WitnessKeeper(
     private long? _offered;
     private long _renewals;
 
-    // R24.7: the version of the marks in the last acknowledged renewal, and what it was when the last read began.
+    // R24.7: the version of the reservations in the last acknowledged renewal, and what it was when the last read began.
     private long _storedVersion;
     private long _versionAtRead;
     private Moment? _renewedAt;
@@ -140,7 +140,7 @@ internal sealed class WitnessKeeper(
         }
 
         _requests.DropOld(Now.Ticks);
-        _hasTakenPart |= View.Phase is MemberPhase.Syncing or MemberPhase.Joined;
+        _hasTakenPart |= View.Phase is MemberPhase.Fetching or MemberPhase.Joined;
 
         // A statement may hang without end, and the last read must not speak for all that time.
         if ((!IsWatching || HasFailed) && _rows.Conclusions is not null)
@@ -203,7 +203,7 @@ internal sealed class WitnessKeeper(
         else if (first == askAt)
         {
             Run(
-                table.TakeVoteAsync(request!.Owner, request.Vote, Self),
+                table.ClaimVoteAsync(request!.Owner, request.Vote, Self),
                 isTaken => _requests.Answered(request, isTaken, Now.Ticks)
             );
         }
@@ -228,14 +228,14 @@ internal sealed class WitnessKeeper(
         else if (_vote is { } vote)
         {
             var sentAt = Now;
-            var (marks, version) = witness.Marks;
-            var row = new WitnessRow(self, _renewals + 1, witness.Removals, marks);
+            var (reservations, version) = witness.Reservations;
+            var row = new WitnessRow(self, _renewals + 1, witness.Removals, reservations);
             Run(table.RenewAsync(row, vote, Now.TimeOfDay), isRenewed => Renewed(isRenewed, sentAt, version));
         }
         else
         {
             _registered = self;
-            var row = new WitnessRow(self, _renewals, witness.Removals, witness.Marks.Marks);
+            var row = new WitnessRow(self, _renewals, witness.Removals, witness.Reservations.Reservations);
             var first = NewVote(self, Now.TimeOfDay);
             Run(
                 table.RegisterAsync(Cluster, row, first, Now.TimeOfDay),
@@ -265,11 +265,11 @@ internal sealed class WitnessKeeper(
             return;
         }
 
-        // A lease that has set a mark waits for the first read after it.
+        // A lease that has set a reservation waits for the first read after it.
         _readAt = version == _storedVersion ? _readAt : Math.Min(_readAt, Now.Ticks);
         _storedVersion = version;
         _renewals++;
-        _renewAt = version == witness.Marks.Version ? sentAt.Ticks + RenewPeriod.Ticks : Now.Ticks;
+        _renewAt = version == witness.Reservations.Version ? sentAt.Ticks + RenewPeriod.Ticks : Now.Ticks;
         _renewedAt = Now;
         _statementSeconds = TimeSpan.FromTicks(Now.Ticks - sentAt.Ticks).TotalSeconds;
         _failsAt = Now.Ticks - sentAt.Ticks <= MaxRenewalTime ? null : _failsAt;
@@ -282,10 +282,10 @@ internal sealed class WitnessKeeper(
         var beganAt = Member.Clock.GetTimestamp();
         _readAt = Now.Ticks + ReadPeriod;
         _staleAt ??= Now.Ticks + FailureTime;
-        Run(table.ReadAsync(Cluster), Take);
+        Run(table.ReadAsync(Cluster), OnRead);
 
         // R24.1: a replica that is late shows running processes as gone. This member's own row is late there too.
-        void Take(WitnessRow[] rows)
+        void OnRead(WitnessRow[] rows)
         {
             if (!Array.Exists(rows, row => row.Member == _registered && row.Renewals >= _renewals))
             {
@@ -294,9 +294,9 @@ internal sealed class WitnessKeeper(
 
             _staleAt = null;
             _versionAtRead = _storedVersion;
-            _rows.Take(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp());
+            _rows.OnRead(rows.Where(row => row.Member != self), beganAt, Member.Clock.GetTimestamp());
 
-            if (_ended.Take(rows, IsSettled))
+            if (_ended.OnRead(rows, IsSettled))
             {
                 WatchFor(EndedRows.CloseWatchTime);
             }

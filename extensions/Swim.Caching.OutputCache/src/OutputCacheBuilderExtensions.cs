@@ -27,7 +27,7 @@ public static class OutputCacheBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var options = CacheRegistration.OptionsOf(configure);
-        var createMemory = TakeOverMemoryStore(builder.Services);
+        var createMemory = ReplaceMemoryStore(builder.Services);
         var registration = ReplacedService<IOutputCacheStore>.Add(
             builder,
             $"output-cache.{options.Name}",
@@ -45,7 +45,7 @@ public static class OutputCacheBuilderExtensions
         return builder;
     }
 
-    private static Func<IServiceProvider, object> TakeOverMemoryStore(IServiceCollection services)
+    private static Func<IServiceProvider, object> ReplaceMemoryStore(IServiceCollection services)
     {
         if (services.Any(service => service.ServiceType == typeof(ClusterOutputStore)))
         {

@@ -13,7 +13,7 @@ public sealed class CacheMessageTests : CacheTest
             Removal.OfKey("ö"),
             new(RemovalKind.Tag, "\uD800", new byte[] { 7 }),
         ];
-        var batch = CacheMessages.TakeBatch(ref removals, new DateTimeOffset(258, TimeSpan.Zero));
+        var batch = CacheMessages.WriteNextBatch(ref removals, new DateTimeOffset(258, TimeSpan.Zero));
 
         Assert.Equal(
             "01" + "0201000000000000" + "0001000000F6000000" + "010100000000D8010007",
@@ -97,7 +97,7 @@ public sealed class CacheMessageTests : CacheTest
                 var random = new Random(seed);
                 var cache = Caches.FirstOrDefault() ?? Form(2)[0];
                 ReadOnlySpan<Removal> removals = [Removal.OfKey("key"), Removal.OfTag("tag")];
-                var batch = CacheMessages.TakeBatch(ref removals, Midnight);
+                var batch = CacheMessages.WriteNextBatch(ref removals, Midnight);
 
                 for (var round = 0; round < 5000; round++)
                 {
@@ -127,10 +127,10 @@ public sealed class CacheMessageTests : CacheTest
             outbox.Add(Removal.OfKey($"größe:{count % keys}"));
         }
 
-        Assert.Equal(sent, EventOutbox.Read(outbox.Take())?.Count);
+        Assert.Equal(sent, EventOutbox.Read(outbox.Drain())?.Count);
         outbox.Add(Removal.OfTag("*"));
-        Assert.Equal("0101012A", Convert.ToHexString(outbox.Take()!));
-        Assert.Null(outbox.Take());
+        Assert.Equal("0101012A", Convert.ToHexString(outbox.Drain()!));
+        Assert.Null(outbox.Drain());
     }
 
     [Theory]

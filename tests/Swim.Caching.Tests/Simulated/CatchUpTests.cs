@@ -17,7 +17,7 @@ public sealed class CatchUpTests : CacheTest
         old[0].Memory.Remove(Price);
         Cluster.Run(0.1);
         other.Start();
-        Cluster.Within(JoinHandover.PatiencePeriods + 2, () => cache.IsReady);
+        Cluster.Within(JoinHandover.WriteWaitPeriods + 2, () => cache.IsReady);
         Cluster.Network.Heal();
         Cluster.Run(8);
 

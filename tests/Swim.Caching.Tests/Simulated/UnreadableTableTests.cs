@@ -52,7 +52,7 @@ public sealed class UnreadableTableTests : CacheTest
             return Task.FromResult(true);
         }
 
-        public Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
+        public Task<bool> ClaimVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
             Task.FromResult(false);
 
         public Task<WitnessRow[]> ReadAsync(string cluster) =>

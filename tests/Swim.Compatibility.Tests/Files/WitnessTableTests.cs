@@ -16,7 +16,7 @@ public sealed class WitnessTableTests : IDisposable
 
     public static TheoryData<string> Versions => Release.VersionsFrom(Release.V887);
 
-    public static TheoryData<string> VersionsWithMarks => Release.VersionsFrom(Release.V1369);
+    public static TheoryData<string> VersionsWithReservations => Release.VersionsFrom(Release.V1369);
 
     private string Database => $"Data Source={_folder["witness.sqlite"]};Pooling=false";
 
@@ -41,15 +41,15 @@ public sealed class WitnessTableTests : IDisposable
 
         Assert.Equal(
             await SelectAsync($"SELECT winner FROM {Table} WHERE member_id LIKE 'swim:marks/%'"),
-            rows.Where(row => row.Marks is not null).Select(row => $"{row.Marks}").Order()
+            rows.Where(row => row.Reservations is not null).Select(row => $"{row.Reservations}").Order()
         );
 
         var owner = rows[0].Member;
         var vote = await table
             .RegisterAsync("orders", rows[0], 1, DateTimeOffset.UtcNow)
             .Within("it finds the row");
-        Assert.True(await table.TakeVoteAsync(owner, vote, Asker).Within("it asks"));
-        Assert.False(await table.TakeVoteAsync(owner, vote, owner).Within("a rival asks"));
+        Assert.True(await table.ClaimVoteAsync(owner, vote, Asker).Within("it asks"));
+        Assert.False(await table.ClaimVoteAsync(owner, vote, owner).Within("a rival asks"));
         Assert.Equal(
             [$"{vote + 1} {Asker} 1"],
             await SelectAsync($"SELECT seat, winner, requests FROM {Table} WHERE member_id = '{owner}'")
@@ -93,14 +93,14 @@ public sealed class WitnessTableTests : IDisposable
         );
     }
 
-    /// <summary>R24.7: a member of the release had the leader "report", and it would not see a rival that marks it with other bits.</summary>
+    /// <summary>R24.7: a member of the release had the leader "report", and it would not see a rival that reserves it with other bits.</summary>
     [Theory]
-    [MemberData(nameof(VersionsWithMarks))]
-    public async Task A_member_marks_a_job_in_the_second_row_as_the_release_did(string version)
+    [MemberData(nameof(VersionsWithReservations))]
+    public async Task A_member_reserves_a_job_in_the_second_row_as_the_release_did(string version)
     {
         var secondRows = $"""
             SELECT cluster_name, seat, winner, requests FROM {Table}
-            WHERE member_id LIKE 'swim:marks/%' AND winner <> '{WitnessMarks.None}'
+            WHERE member_id LIKE 'swim:marks/%' AND winner <> '{WitnessReservations.None}'
             """;
         Copy(version);
         var released = Assert.Single(await SelectAsync(secondRows));

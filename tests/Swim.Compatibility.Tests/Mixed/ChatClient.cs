@@ -24,7 +24,7 @@ internal sealed class ChatClient : IAsyncDisposable
             {
                 // A WebSocket does not pass the handler.
                 options.Transports = HttpTransportType.LongPolling;
-                options.HttpMessageHandlerFactory = inner => new Detour(through.Url.Port, inner);
+                options.HttpMessageHandlerFactory = inner => new PortRewriter(through.Url.Port, inner);
             }
         }
     }
@@ -60,7 +60,7 @@ internal sealed class ChatClient : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _hub.DisposeAsync();
 
-    private sealed class Detour(int port, HttpMessageHandler inner) : DelegatingHandler(inner)
+    private sealed class PortRewriter(int port, HttpMessageHandler inner) : DelegatingHandler(inner)
     {
         protected override Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request,

@@ -68,7 +68,7 @@ internal sealed class FaultyMember : ISocketObserver
 
         for (var whole = rest; !rest.IsEmpty; whole = rest)
         {
-            if (!ChannelRecords.TryTake(ref rest, out var kind, out var body))
+            if (!ChannelRecords.TryRead(ref rest, out var kind, out var body))
             {
                 return frame;
             }

@@ -17,8 +17,8 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
     /// <summary>The machines that cannot reach it.</summary>
     public HashSet<VirtualMachine> Unreached { get; } = [];
 
-    /// <summary>The machines whose rows have no marks, like those of earlier releases.</summary>
-    public HashSet<VirtualMachine> WithoutMarks { get; } = [];
+    /// <summary>The machines whose rows have no reservations, like those of earlier releases.</summary>
+    public HashSet<VirtualMachine> WithoutReservations { get; } = [];
 
     /// <summary>The longest time of a statement, and of its reply.</summary>
     public double Seconds { get; set; } = 0.002;
@@ -156,7 +156,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
                 && database.Write(row.Member, old with { Counts = AsStored(row) })
             );
 
-        public Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
+        public Task<bool> ClaimVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
             Run(() =>
             {
                 if (
@@ -184,7 +184,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
             Run(() => Find(member) is not null && database.Write(member, null));
 
         private WitnessRow AsStored(WitnessRow row) =>
-            database.WithoutMarks.Contains(process.Machine) ? row with { Marks = null } : row;
+            database.WithoutReservations.Contains(process.Machine) ? row with { Reservations = null } : row;
 
         private Row? Find(NodeIdentity member) => database._rows.GetValueOrDefault(member);
 

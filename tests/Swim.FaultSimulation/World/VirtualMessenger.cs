@@ -145,14 +145,14 @@ internal sealed class VirtualSubscription
     /// <summary>Reads one message, for a reader that is slow.</summary>
     public void ReadOne() =>
         _owner.Call(messenger =>
-            Read.AddRange(messenger.Subscriptions.Take(Subscriber) is { } message ? [message] : [])
+            Read.AddRange(messenger.Subscriptions.Read(Subscriber) is { } message ? [message] : [])
         );
 
     public void Dispose() => _owner.Call(messenger => messenger.Subscriptions.Unsubscribe(Subscriber));
 
     private void Drain(Messenger messenger)
     {
-        while (IsReading && messenger.Subscriptions.Take(Subscriber) is { } message)
+        while (IsReading && messenger.Subscriptions.Read(Subscriber) is { } message)
         {
             message.Call?.Sender = (call, record) => _owner.Post(later => later.Calls.Reply(call, record));
             message.Call?.Aborted = () => Aborted.Add(message);

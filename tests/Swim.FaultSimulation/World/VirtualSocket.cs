@@ -159,7 +159,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
 
         _isBlocked = true;
 
-        byte[] Take() => messenger.Writer.TakeOutput(Connection!).Seal().ToArray();
+        byte[] Take() => messenger.Writer.DequeueOutput(Connection!).Seal().ToArray();
     }
 
     private void Carry(byte[] bytes)

@@ -64,7 +64,7 @@ public sealed class FeatureFuzzTests
         var path = folder["last-run"];
         var file = new LastRunFile("report", path, new TestLog());
         var saved = Encoding.UTF8.GetBytes(
-            $"{all[0].LastRunFile}\n{new ScheduleMark("every 00:00:02 UTC", Midnight)}\n"
+            $"{all[0].LastRunFile}\n{new AppliedSchedule("every 00:00:02 UTC", Midnight)}\n"
         );
         var states = all[0]
             .Member.Snapshot.States.Select(state => (state.Key, Value: state.Content.ToArray()))

@@ -49,9 +49,9 @@ public sealed class ParserFuzzTests
             [Utf8($"{new RunMark(Midnight, true)}")],
             bytes => RunMark.Parse(Text(bytes))?.ToString()
         ),
-        ["schedule mark"] = (
-            [Utf8($"{new ScheduleMark("0 3 * * * UTC", Midnight)}")],
-            bytes => ScheduleMark.Parse(Text(bytes))?.ToString()
+        ["applied schedule"] = (
+            [Utf8($"{new AppliedSchedule("0 3 * * * UTC", Midnight)}")],
+            bytes => AppliedSchedule.Parse(Text(bytes))?.ToString()
         ),
         ["schedule"] = (
             [Utf8("5m"), Utf8("H 3 * * MON#2"), Utf8("*/20 1-5 3 ? JAN 2"), Utf8("@daily")],
@@ -167,14 +167,14 @@ public sealed class ParserFuzzTests
     }
 
     [Fact]
-    public void A_short_report_cannot_stand_for_millions_of_jobs_or_marks()
+    public void A_short_report_cannot_stand_for_millions_of_jobs_or_states()
     {
         var list = ValidInputs.Packed.ReadList()!;
         var bomb = Pack(new byte[5_000_000]);
-        var report = ValidInputs.Packed with { List = bomb, Marks = bomb };
+        var report = ValidInputs.Packed with { List = bomb, States = bomb };
 
         Assert.InRange(AllocatedBy(() => Assert.Null(report.ReadList())), 0, 32 << 20);
-        Assert.InRange(AllocatedBy(() => Assert.Null(report.Mark(list))), 0, 1 << 20);
+        Assert.InRange(AllocatedBy(() => Assert.Null(report.ApplyTo(list))), 0, 1 << 20);
     }
 
     private static long AllocatedBy(Action work)
@@ -225,7 +225,7 @@ public sealed class ParserFuzzTests
 
     private static List<JobReport>? ReadPacked(byte[] bytes) =>
         LeaseJson.Read(bytes, JobJson.Default.PackedJobs) is { } read && read.ReadList() is { } list
-            ? read.Mark(list)?.ToList()
+            ? read.ApplyTo(list)?.ToList()
             : null;
 
     private static KeyValuePair<string, string?>[]? ReadBaggage(byte[] bytes) =>

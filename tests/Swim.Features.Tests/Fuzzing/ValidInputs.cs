@@ -88,7 +88,7 @@ internal static class ValidInputs
                 new(RemovalKind.Tag, "tag", new byte[20]),
                 Removal.All,
             ];
-            return CacheMessages.TakeBatch(ref removals, Midnight);
+            return CacheMessages.WriteNextBatch(ref removals, Midnight);
         }
     }
 
@@ -99,7 +99,7 @@ internal static class ValidInputs
             var outbox = new EventOutbox();
             outbox.Add(Removal.OfKey("key"));
             outbox.Add(Removal.OfTag("tag"));
-            return outbox.Take()!;
+            return outbox.Drain()!;
         }
     }
 

@@ -125,7 +125,7 @@ public sealed class TestClockTests : IAsyncLifetime
         );
         await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
         await SplitAsync(hosts[1]);
-        _cluster.Members.Waits.Patience = TimeSpan.FromMilliseconds(30);
+        _cluster.Members.Waits.TimeLimit = TimeSpan.FromMilliseconds(30);
         var messenger = hosts[0].Services.GetRequiredService<ISwimMessenger>();
 
         _ = what switch
@@ -290,9 +290,9 @@ public sealed class TestClockTests : IAsyncLifetime
         await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
         var standby = hosts.Single(host => !LeaderOf(host).IsLeader);
         await SplitAsync(standby);
-        _cluster.Members.Waits.Patience = TimeSpan.FromMilliseconds(1);
+        _cluster.Members.Waits.TimeLimit = TimeSpan.FromMilliseconds(1);
         _ = LeaderOf(standby).WaitForLeadershipAsync(Deadline.Token);
-        _cluster.Members.Waits.Patience = TimeSpan.FromMilliseconds(30);
+        _cluster.Members.Waits.TimeLimit = TimeSpan.FromMilliseconds(30);
 
         _ = AcquireAsync(standby, "user");
 

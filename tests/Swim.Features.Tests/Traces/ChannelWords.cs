@@ -37,7 +37,7 @@ internal sealed class ChannelWords(VirtualCluster cluster)
 
         for (
             var before = rest;
-            !rest.IsEmpty && ChannelRecords.TryTake(ref rest, out _, out _);
+            !rest.IsEmpty && ChannelRecords.TryRead(ref rest, out _, out _);
             before = rest
         )
         {

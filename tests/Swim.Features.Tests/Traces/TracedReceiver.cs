@@ -64,7 +64,7 @@ internal sealed class TracedReceiver : TracedEnd
 
     private List<SwimMessage> ReadAll()
     {
-        while (Logic.Subscriptions.Take(_subscriber) is { } message)
+        while (Logic.Subscriptions.Read(_subscriber) is { } message)
         {
             _yielded.Add(message);
         }

@@ -55,9 +55,9 @@ internal sealed class WatchedTopic(ITopicReader inner) : ITopicReader
         }
     }
 
-    public SwimMessage? Take()
+    public SwimMessage? Read()
     {
-        var message = inner.Take();
+        var message = inner.Read();
 
         if (message is not null)
         {

@@ -82,7 +82,7 @@ public sealed class HandoverRequestBytesTests
     {
         var leave = LeaveOf(State.Owner);
 
-        var (request, reply) = Exchange(new(HandoverKind.Take, new byte[] { 20 }) { Records = [leave] });
+        var (request, reply) = Exchange(new(HandoverKind.Store, new byte[] { 20 }) { Records = [leave] });
 
         GoldenBytes.AssertEqual("02 00 04030201 14", request.Content);
         Assert.Equal([leave], request.Records);
@@ -176,7 +176,7 @@ public sealed class HandoverRequestBytesTests
     [Fact]
     public void Take_of_items_gets_their_count_and_a_bit_for_each_whose_content_is_wanted()
     {
-        var (_, reply) = Exchange(new(HandoverKind.Take) { Items = [State, LongState.Notice] });
+        var (_, reply) = Exchange(new(HandoverKind.Store) { Items = [State, LongState.Notice] });
 
         GoldenBytes.AssertEqual("02 02 04030201 0200 02", reply.Content);
     }
@@ -273,7 +273,7 @@ public sealed class HandoverRequestBytesTests
             return notes;
         }
 
-        public bool TakesReceived(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime)
+        public bool TryIntercept(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime)
         {
             if (packet.Items is [{ Kind: SharedItemKind.Answer, Key: "swim:handover", Version: 0 } note, ..])
             {
@@ -289,14 +289,16 @@ public sealed class HandoverRequestBytesTests
                 );
             }
 
-            return handovers.TakesReceived(packet, runtime);
+            return handovers.TryIntercept(packet, runtime);
         }
 
-        public void Gossips(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) { }
+        public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) { }
 
-        public void HearsDigest(NodeIdentity sender, ulong digest) => handovers.HearsDigest(sender, digest);
+        public void OnDigest(NodeIdentity sender, ulong digest) => handovers.OnDigest(sender, digest);
 
-        public bool TakesRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
-            handovers.TakesRequest(destination, notices);
+        public bool TryDeferRequest(
+            NodeIdentity destination,
+            ArraySegment<SharedItem<NodeIdentity>> notices
+        ) => handovers.TryDeferRequest(destination, notices);
     }
 }

@@ -32,7 +32,7 @@ public sealed class SocketPauseTests
             }
             else
             {
-                thread.PostAfterPause(Repeat);
+                thread.PostDelayed(Repeat);
             }
         }
     }

@@ -13,8 +13,8 @@ public sealed class DialStateTests
     {
         Assert.Equal(0, _dials.DialAt);
         Assert.False(_dials.HasFailed);
-        Assert.False(_dials.TakeWarningOfFailures(60 * Second));
-        Assert.False(_dials.TakeWarningOfDatagrams(60 * Second));
+        Assert.False(_dials.TryWarnOfFailures(60 * Second));
+        Assert.False(_dials.TryWarnOfDatagrams(60 * Second));
         Assert.False(_dials.IsTcpBlocked);
     }
 
@@ -36,7 +36,7 @@ public sealed class DialStateTests
 
         _dials.ConnectionOpened(usesDatagrams: false, 2 * Second);
         Assert.False(_dials.HasFailed);
-        Assert.False(_dials.TakeWarningOfFailures(20 * Second));
+        Assert.False(_dials.TryWarnOfFailures(20 * Second));
         Assert.Equal(10 * Millisecond, FailAt(20 * Second));
     }
 
@@ -61,7 +61,7 @@ public sealed class DialStateTests
         bool FailAndTakeWarning(long now)
         {
             _dials.Failed(now);
-            return _dials.TakeWarningOfFailures(now);
+            return _dials.TryWarnOfFailures(now);
         }
     }
 
@@ -77,7 +77,7 @@ public sealed class DialStateTests
         bool OpenAndTakeWarning(long now)
         {
             _dials.ConnectionOpened(usesDatagrams: true, now);
-            return _dials.TakeWarningOfDatagrams(now);
+            return _dials.TryWarnOfDatagrams(now);
         }
     }
 
@@ -87,12 +87,12 @@ public sealed class DialStateTests
     public void A_connection_of_TCP_ends_the_block_and_the_wait_for_its_warning(int second, bool wasBlocked)
     {
         _dials.ConnectionOpened(usesDatagrams: true, 0);
-        _dials.TakeWarningOfDatagrams(second * Second);
+        _dials.TryWarnOfDatagrams(second * Second);
         Assert.True(_dials.HasUsedDatagrams);
         Assert.Equal(wasBlocked, _dials.IsTcpBlocked);
 
         _dials.ConnectionOpened(usesDatagrams: false, second * Second);
-        Assert.False(_dials.TakeWarningOfDatagrams(60 * Second));
+        Assert.False(_dials.TryWarnOfDatagrams(60 * Second));
         Assert.False(_dials.HasUsedDatagrams);
         Assert.False(_dials.IsTcpBlocked);
     }

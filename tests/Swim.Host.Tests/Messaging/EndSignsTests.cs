@@ -40,7 +40,7 @@ public sealed class EndSignsTests
     [InlineData("Ended", true)]
     public void A_verdict_is_an_end_only_if_it_says_so(string verdict, bool hasEnded)
     {
-        Assert.True(_signs.TryTakeVerdict(OpenAndReset(), Enum.Parse<Fate>(verdict)));
+        Assert.True(_signs.TryApplyVerdict(OpenAndReset(), Enum.Parse<Fate>(verdict)));
 
         Assert.Equal(verdict, $"{_signs.Verdict}");
         Assert.Equal(hasEnded, _signs.HasEnded);
@@ -51,10 +51,10 @@ public sealed class EndSignsTests
     {
         var earlier = OpenAndReset();
         _signs.ConnectionOpened();
-        Assert.False(_signs.TryTakeVerdict(earlier, Fate.Ended));
+        Assert.False(_signs.TryApplyVerdict(earlier, Fate.Ended));
 
         _signs.ConnectionEnded(SocketEnd.Reset);
-        Assert.False(_signs.TryTakeVerdict(earlier, Fate.Ended));
+        Assert.False(_signs.TryApplyVerdict(earlier, Fate.Ended));
         Assert.Equal(Fate.Unknown, _signs.Verdict);
     }
 
@@ -62,21 +62,21 @@ public sealed class EndSignsTests
     public void A_process_that_was_heard_stays_so_until_the_next_connection()
     {
         var closure = OpenAndReset();
-        _signs.TryTakeVerdict(closure, Fate.Ended);
-        _signs.TryTakeVerdict(closure, Fate.Heard);
+        _signs.TryApplyVerdict(closure, Fate.Ended);
+        _signs.TryApplyVerdict(closure, Fate.Heard);
         Assert.False(_signs.HasEnded);
 
-        Assert.True(_signs.TryTakeVerdict(closure, Fate.Ended));
+        Assert.True(_signs.TryApplyVerdict(closure, Fate.Ended));
         Assert.Equal(Fate.Heard, _signs.Verdict);
 
-        _signs.TryTakeVerdict(OpenAndReset(), Fate.Ended);
+        _signs.TryApplyVerdict(OpenAndReset(), Fate.Ended);
         Assert.True(_signs.HasEnded);
     }
 
     [Fact]
     public void An_open_connection_clears_the_signs()
     {
-        _signs.TryTakeVerdict(OpenAndReset(), Fate.Ended);
+        _signs.TryApplyVerdict(OpenAndReset(), Fate.Ended);
         _signs.Refused();
         _signs.HandshakeEnded(wasTurnedAway: true);
         _signs.ConnectionOpened();
@@ -91,7 +91,7 @@ public sealed class EndSignsTests
     public void A_stop_is_final()
     {
         _signs.Stopped();
-        _signs.TryTakeVerdict(OpenAndReset(), Fate.Heard);
+        _signs.TryApplyVerdict(OpenAndReset(), Fate.Heard);
 
         Assert.True(_signs.HasStopped);
         Assert.True(_signs.HasEnded);
@@ -110,14 +110,14 @@ public sealed class EndSignsTests
     [Fact]
     public void Each_closure_of_a_process_that_has_left_is_examined_once()
     {
-        Assert.Null(_signs.TakeClosureAfterLeaving());
+        Assert.Null(_signs.DequeueClosureAfterLeaving());
 
         for (var count = 0; count < 2; count++)
         {
             var closure = OpenAndReset();
             _signs.Refused();
-            Assert.Same(closure, _signs.TakeClosureAfterLeaving());
-            Assert.Null(_signs.TakeClosureAfterLeaving());
+            Assert.Same(closure, _signs.DequeueClosureAfterLeaving());
+            Assert.Null(_signs.DequeueClosureAfterLeaving());
         }
     }
 
@@ -125,22 +125,22 @@ public sealed class EndSignsTests
     public void A_refusal_by_a_process_that_has_left_counts_as_an_orderly_closure()
     {
         _signs.Refused();
-        var closure = _signs.TakeClosureAfterLeaving();
+        var closure = _signs.DequeueClosureAfterLeaving();
 
         Assert.NotNull(closure);
         Assert.False(closure.WasReset);
-        Assert.True(_signs.TryTakeVerdict(closure, Fate.Ended));
+        Assert.True(_signs.TryApplyVerdict(closure, Fate.Ended));
     }
 
     [Fact]
     public void A_process_that_has_left_is_not_examined_after_a_verdict_or_a_stop()
     {
-        _signs.TryTakeVerdict(OpenAndReset(), Fate.Rejected);
-        Assert.Null(_signs.TakeClosureAfterLeaving());
+        _signs.TryApplyVerdict(OpenAndReset(), Fate.Rejected);
+        Assert.Null(_signs.DequeueClosureAfterLeaving());
 
         OpenAndReset();
         _signs.Stopped();
-        Assert.Null(_signs.TakeClosureAfterLeaving());
+        Assert.Null(_signs.DequeueClosureAfterLeaving());
     }
 
     private Closure OpenAndReset()

@@ -95,7 +95,7 @@ public sealed class StateWatchTests : NodeTests
             changes.Publish($"{index}", new(SharedItemKind.State, $"{index}", default, 1, 0, default));
         }
 
-        Assert.Equal("new", Assert.Single(watch.TakeNext(queue)).Key);
+        Assert.Equal("new", Assert.Single(watch.ReadNext(queue)).Key);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class StateWatchTests : NodeTests
         }
 
         Assert.Equal("2", Assert.Single(watch.CatchUp(queue)).Text);
-        Assert.Empty(watch.TakeNext(queue));
+        Assert.Empty(watch.ReadNext(queue));
     }
 
     /// <summary>The state of another node stands for one that has forgotten the removal of a key.</summary>

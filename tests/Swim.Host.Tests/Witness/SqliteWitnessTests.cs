@@ -102,7 +102,7 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
         await RegisterAsync(table);
 
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
-            table.TakeVoteAsync(MemberAt(1), 1, MemberAt(1)).Within("it asks")
+            table.ClaimVoteAsync(MemberAt(1), 1, MemberAt(1)).Within("it asks")
         );
 
         Assert.Contains("SET NOCOUNT ON", error.Message);

@@ -25,7 +25,12 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
             .ToList();
         await Task.WhenAll(
                 askers.Select(one =>
-                    one.Table.RegisterAsync(Cluster, new(one.Member, 0, 0, WitnessMarks.None), 100, Now)
+                    one.Table.RegisterAsync(
+                        Cluster,
+                        new(one.Member, 0, 0, WitnessReservations.None),
+                        100,
+                        Now
+                    )
                 )
             )
             .Within("all register");
@@ -40,7 +45,7 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         Assert.DoesNotContain(true, await AskAllAsync(100));
 
         Task<bool[]> AskAllAsync(long vote) =>
-            Task.WhenAll(askers.Select(one => one.Table.TakeVoteAsync(MemberAt(1), vote, one.Member)))
+            Task.WhenAll(askers.Select(one => one.Table.ClaimVoteAsync(MemberAt(1), vote, one.Member)))
                 .Within("all are answered");
     }
 
@@ -56,58 +61,64 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         Assert.Equal(
             Vote,
             await table
-                .RegisterAsync(Cluster, new(own, 0, 0, WitnessMarks.None), Vote, Now)
+                .RegisterAsync(Cluster, new(own, 0, 0, WitnessReservations.None), Vote, Now)
                 .Within("it registers")
         );
         Assert.True(await RenewAsync(2, Vote));
         Assert.False(await RenewAsync(1, Vote));
 
-        Assert.True(await table.TakeVoteAsync(own, Vote, own).Within("it asks"));
+        Assert.True(await table.ClaimVoteAsync(own, Vote, own).Within("it asks"));
         Assert.False(await RenewAsync(3, Vote));
         Assert.Equal(
             Vote + 1,
             await table
-                .RegisterAsync(Cluster, new(own, 0, 0, WitnessMarks.None), 1, Now)
+                .RegisterAsync(Cluster, new(own, 0, 0, WitnessReservations.None), 1, Now)
                 .Within("it registers again")
         );
-        Assert.Equal([new(own, 2, 7, WitnessMarks.None)], await table.ReadAsync(Cluster).Within("it reads"));
+        Assert.Equal(
+            [new(own, 2, 7, WitnessReservations.None)],
+            await table.ReadAsync(Cluster).Within("it reads")
+        );
         Assert.Empty(await table.ReadAsync("another").Within("it reads"));
 
         Assert.True(await table.DeleteAsync(own).Within("it deletes"));
-        Assert.False(await table.TakeVoteAsync(own, Vote + 1, own).Within("it asks"));
+        Assert.False(await table.ClaimVoteAsync(own, Vote + 1, own).Within("it asks"));
 
         Task<bool> RenewAsync(long renewals, long vote) =>
             table
-                .RenewAsync(new(own, renewals, 7, WitnessMarks.None), vote, Now.AddSeconds(renewals))
+                .RenewAsync(new(own, renewals, 7, WitnessReservations.None), vote, Now.AddSeconds(renewals))
                 .Within("it renews");
     }
 
     [Fact]
-    public async Task R24_7_Marks_change_with_a_renewal_and_outlast_a_vote_and_the_loss_of_their_row()
+    public async Task R24_7_Reservations_change_with_a_renewal_and_outlast_a_vote_and_the_loss_of_their_row()
     {
         var table = Connect();
         var cluster = new string('n', 80);
         var own = MemberAt(1);
-        var marks = WitnessMarks.Of(ulong.MaxValue).With(WitnessMarks.Of(12345));
-        await RegisterAgainAsync(WitnessMarks.None);
+        var reservations = WitnessReservations.Of(ulong.MaxValue).With(WitnessReservations.Of(12345));
+        await RegisterAgainAsync(WitnessReservations.None);
         Assert.True(await RenewAsync(1, vote: 1));
-        Assert.True(await table.TakeVoteAsync(own, 1, MemberAt(2)).Within("another asks"));
+        Assert.True(await table.ClaimVoteAsync(own, 1, MemberAt(2)).Within("another asks"));
         Assert.True(await RenewAsync(2, vote: 2));
-        Assert.True(await table.TakeVoteAsync(own, 1, MemberAt(2)).Within("the winner asks again"));
-        Assert.Equal([new(own, 2, 0, marks)], await table.ReadAsync(cluster).Within("it reads"));
+        Assert.True(await table.ClaimVoteAsync(own, 1, MemberAt(2)).Within("the winner asks again"));
+        Assert.Equal([new(own, 2, 0, reservations)], await table.ReadAsync(cluster).Within("it reads"));
 
         Execute($"DELETE FROM {Table} WHERE member_id LIKE 'swim:marks/%'");
-        Assert.Null(Assert.Single(await table.ReadAsync(cluster).Within("it reads")).Marks);
+        Assert.Null(Assert.Single(await table.ReadAsync(cluster).Within("it reads")).Reservations);
         Assert.False(await RenewAsync(3, vote: 2));
-        Assert.Equal(2, await RegisterAgainAsync(marks));
-        Assert.Equal(marks, Assert.Single(await table.ReadAsync(cluster).Within("it reads")).Marks);
+        Assert.Equal(2, await RegisterAgainAsync(reservations));
+        Assert.Equal(
+            reservations,
+            Assert.Single(await table.ReadAsync(cluster).Within("it reads")).Reservations
+        );
 
-        Task<long> RegisterAgainAsync(WitnessMarks first) =>
+        Task<long> RegisterAgainAsync(WitnessReservations first) =>
             table.RegisterAsync(cluster, new(own, 0, 0, first), 1, Now).Within("it registers");
 
         Task<bool> RenewAsync(long renewals, long vote) =>
             table
-                .RenewAsync(new(own, renewals, 0, marks), vote, Now.AddSeconds(renewals))
+                .RenewAsync(new(own, renewals, 0, reservations), vote, Now.AddSeconds(renewals))
                 .Within("it renews");
     }
 
@@ -123,7 +134,7 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
             await table
                 .RegisterAsync(
                     Cluster,
-                    new(MemberAt(number), 0, 0, WitnessMarks.None),
+                    new(MemberAt(number), 0, 0, WitnessReservations.None),
                     1,
                     Now.AddMinutes(minutes)
                 )
@@ -222,12 +233,14 @@ public abstract class WitnessDatabaseCases : IAsyncDisposable
         await using var returned = await poolOfOne.OpenConnectionAsync(Deadline.Token);
 
         Task<bool> RenewAsync() =>
-            table.RenewAsync(new(MemberAt(1), ++renewals, 0, WitnessMarks.None), 1, Now).Within("it renews");
+            table
+                .RenewAsync(new(MemberAt(1), ++renewals, 0, WitnessReservations.None), 1, Now)
+                .Within("it renews");
     }
 
     private protected static Task<long> RegisterAsync(WitnessDatabase table) =>
         table
-            .RegisterAsync(Cluster, new(MemberAt(1), 0, 0, WitnessMarks.None), 1, Now)
+            .RegisterAsync(Cluster, new(MemberAt(1), 0, 0, WitnessReservations.None), 1, Now)
             .Within("it registers");
 
     private protected static NodeIdentity MemberAt(int number) =>

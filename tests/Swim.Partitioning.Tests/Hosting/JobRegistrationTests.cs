@@ -57,7 +57,7 @@ public sealed class JobRegistrationTests
 
         foreach (var _ in Enumerable.Range(0, JobLimit.MaxJobs - 2))
         {
-            JobLimit.Of(service.Cluster.GetContext()).Take();
+            JobLimit.Of(service.Cluster.GetContext()).AddPermanent();
         }
 
         var last = Run(stop.Token);

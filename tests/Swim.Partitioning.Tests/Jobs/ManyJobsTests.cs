@@ -152,12 +152,12 @@ public sealed class ManyJobsTests
 
         Assert.InRange(report.Content.GetRawText().Length, 1, ServedPage.MaxReportBytes / 4);
         var list = PackedJobs.Of(jobs, hasList: true).ReadList()!;
-        var read = report.Read(JobJson.Default.PackedJobs)!.Mark(list)!.ToList();
+        var read = report.Read(JobJson.Default.PackedJobs)!.ApplyTo(list)!.ToList();
         var sorted = jobs.OrderBy(job => job.Name, StringComparer.Ordinal).ToList();
         Assert.Equal(sorted[..20], read[..20]);
-        Assert.True(sorted.Select(MarksOf).SequenceEqual(read.Select(MarksOf)));
+        Assert.True(sorted.Select(StateOf).SequenceEqual(read.Select(StateOf)));
 
-        static (bool, bool) MarksOf(JobReport job) => (job.IsHolder, job.Overdue is null);
+        static (bool, bool) StateOf(JobReport job) => (job.IsHolder, job.Overdue is null);
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class ManyJobsTests
         var packed = PackedJobs.Of(Tenants(100, _ => true), hasList: true);
 
         Assert.Null((packed with { List = [0xff, 0xff] }).ReadList());
-        Assert.Null(packed.Mark(Tenants(99, _ => true)));
+        Assert.Null(packed.ApplyTo(Tenants(99, _ => true)));
     }
 
     [Fact]

@@ -147,7 +147,7 @@ internal sealed class LoginSite : TestWebHost
             options.Keys.Add(ClusterKey);
         }
 
-        // The seed may advertise a detour, so its address is that of its identity.
+        // The seed may advertise a relay, so its address is that of its identity.
         options.Seeds.Add($"{setup.Seed?.Cluster.Identity.EndPoint}");
         setup.Swim?.Invoke(options);
     }

@@ -235,8 +235,8 @@ public sealed class SharedLoginTests
     [Trait("Tier", "Long")]
     public async Task Keys_and_revocations_cross_a_partition_that_has_healed()
     {
-        await using var toOne = await Detour.CreateAsync();
-        await using var toTwo = await Detour.CreateAsync();
+        await using var toOne = await RelayedPort.CreateAsync();
+        await using var toTwo = await RelayedPort.CreateAsync();
         await using var one = await LoginSite.StartAsync(new() { Swim = toOne.Advertise });
         toOne.Connect(one);
         await using var two = new LoginSite(new() { Seed = one, Swim = toTwo.Advertise });

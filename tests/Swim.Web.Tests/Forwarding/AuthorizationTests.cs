@@ -139,9 +139,9 @@ public sealed class AuthorizationTests : IDisposable
         bool isCopied
     )
     {
-        var mark = new ConnectionMark(type, new() { [$"<{property}>k__BackingField"] = value });
+        var carried = new CarriedFeature(type, new() { [$"<{property}>k__BackingField"] = value });
 
-        Assert.Equal(isCopied ? new Level(7) : null, ConnectionMarks.Copy(typeof(Level), mark));
+        Assert.Equal(isCopied ? new Level(7) : null, CarriedFeatures.Copy(typeof(Level), carried));
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed class HopBytesTests
         var received = new DefaultHttpContext { Request = { Headers = { ["Swim-Connection"] = Header } } };
 
         connection.Write(sent, hop, Ticket.Signer);
-        var read = ClientConnection.Take(received.Request, hop, Ticket.Signer)!;
+        var read = ClientConnection.Extract(received.Request, hop, Ticket.Signer)!;
 
         Assert.Equal([Header], sent.Headers.GetValues("Swim-Connection"));
         Assert.Equal(connection.Certificate, read.Certificate);

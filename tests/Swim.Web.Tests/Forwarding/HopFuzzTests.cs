@@ -80,7 +80,7 @@ public sealed class HopFuzzTests
                 {
                     var request = new DefaultHttpContext().Request;
                     request.Headers[name] = Encoding.Latin1.GetString(header);
-                    return ClientConnection.Take(request, beside, ticket.Signer);
+                    return ClientConnection.Extract(request, beside, ticket.Signer);
                 }
             }
         );

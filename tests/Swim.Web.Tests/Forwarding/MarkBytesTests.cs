@@ -38,7 +38,7 @@ public sealed class MarkBytesTests
 
         var described = new ClientConnection("c1", null, null, [], null)
         {
-            Marks = ConnectionMarks.Describe(context),
+            Carried = CarriedFeatures.Describe(context),
         };
         described.Write(sent, Hop, Ticket.Signer);
 
@@ -50,10 +50,10 @@ public sealed class MarkBytesTests
     {
         var received = new DefaultHttpContext { Request = { Headers = { ["Swim-Connection"] = Header } } };
 
-        var marks = ClientConnection.Take(received.Request, Hop, Ticket.Signer)!.Marks!;
+        var marks = ClientConnection.Extract(received.Request, Hop, Ticket.Signer)!.Carried!;
 
-        Assert.Equal(Visited, ConnectionMarks.Copy(typeof(Visit), marks[$"{typeof(Visit)}"]!));
-        Assert.Same(Door.Front, ConnectionMarks.Copy(typeof(Door), marks[$"{typeof(Door)}"]!));
+        Assert.Equal(Visited, CarriedFeatures.Copy(typeof(Visit), marks[$"{typeof(Visit)}"]!));
+        Assert.Same(Door.Front, CarriedFeatures.Copy(typeof(Door), marks[$"{typeof(Door)}"]!));
         Assert.Null(marks[$"{typeof(Opaque)}"]);
     }
 

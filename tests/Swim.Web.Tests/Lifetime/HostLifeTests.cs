@@ -167,7 +167,7 @@ public sealed class HostLifeTests
     public async Task A_call_that_waits_for_the_start_logs_why_and_then_completes(string call)
     {
         await using var service = new FullService();
-        service.Services.GetMemberContext("").HostStart.Patience = TimeSpan.FromMilliseconds(1);
+        service.Services.GetMemberContext("").HostStart.TimeLimit = TimeSpan.FromMilliseconds(1);
 
         var waiting = Waits[call](service.Services);
 
@@ -189,7 +189,7 @@ public sealed class HostLifeTests
             null,
             swim => swim.Services.AddHostedService(_ => new Starter(MigrateAsync))
         );
-        service.Services.GetMemberContext("").HostStart.Patience = TimeSpan.FromMilliseconds(1);
+        service.Services.GetMemberContext("").HostStart.TimeLimit = TimeSpan.FromMilliseconds(1);
 
         await service.StartAsync(Deadline.Token);
 

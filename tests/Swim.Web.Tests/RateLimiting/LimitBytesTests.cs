@@ -163,7 +163,7 @@ public sealed class LimitBytesTests
         GoldenBytes.AssertEqual(listing, LimitCodec.Write(batch));
         var read = Assert.IsType<PermitBatch>(LimitCodec.Read(GoldenBytes.Parse(listing)));
         Assert.Equal(batch.Reports, read.Reports);
-        Assert.Equal(batch.Takes, read.Takes);
+        Assert.Equal(batch.Acquires, read.Acquires);
     }
 
     private static void AssertGolden(Handover handover, string listing)

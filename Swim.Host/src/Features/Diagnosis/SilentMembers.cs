@@ -9,7 +9,7 @@ namespace Swim.Host;
 internal sealed class SilentMembers(HostedMember member) : Feature
 {
     // A check that gets no answer takes about half as long.
-    private static readonly TimeSpan CheckPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<NodeIdentity, long> _nextChecks = [];
     private volatile ImmutableDictionary<NodeIdentity, MemberSilence> _all = [];
@@ -45,7 +45,7 @@ internal sealed class SilentMembers(HostedMember member) : Feature
             return;
         }
 
-        _nextChecks[process] = member.Clock.After(CheckPause);
+        _nextChecks[process] = member.Clock.After(CheckInterval);
         member.Paths.CheckPort(process, Checked);
 
         void Checked(PortVerdict port)

@@ -3,30 +3,29 @@ namespace Swim.Host;
 /// <summary>
 /// The two handovers of a member's life, which together keep every acknowledged write while some member runs. This class only assembles them.
 /// <para>
-/// <b>Parts.</b>
+/// <b>Parts.</b> Each entry of this list is a folder.
 /// <list type="bullet">
 /// <item>
-/// <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
-/// them from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>.
+/// <c>Join</c>: <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
+/// them from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>. If all members are new, the <see cref="NewClusterRule"/> applies.
 /// <see cref="ContentRequests"/> paces the long ones, which are <see cref="MissingItems"/> until then. Without a stream they come as
 /// <see cref="ItemPieces"/>. <see cref="MetadataDoubt"/> says whether tags may still be missing.
 /// </item>
 /// <item>
-/// <see cref="LeaveHandover"/> lets a member end when one that has not left has confirmed its leave and its items (R17.8). Each
-/// <see cref="LeaveRound"/> finds that successor with a <see cref="SuccessorSearch"/> and a <see cref="LastCall"/>, and gives it the
+/// <c>Leave</c>: <see cref="LeaveHandover"/> lets a member end when one that has not left has confirmed its leave and its items (R17.8). Each
+/// <see cref="LeaveRound"/> finds that successor with a <see cref="SuccessorSearch"/> and an <see cref="UnknownPeerSearch"/>, and gives it the
 /// <see cref="UnconfirmedData"/> and the <see cref="RecentLeaves"/>.
 /// </item>
 /// <item>
-/// <see cref="NewsRequests"/> keeps a stopping member informed, from the <see cref="RecentChanges"/> and the <see cref="ItemNews"/> of another
-/// (R17.9). <see cref="SilentCalls"/> finds that member after a partition.
+/// <c>News</c>: <see cref="NewsRequests"/> keeps a stopping member informed, from the <see cref="RecentChanges"/> and the <see cref="ItemNews"/> of another
+/// (R17.9). <see cref="DownMemberPolling"/> finds that member after a partition.
 /// </item>
 /// <item>
-/// They send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed, if need be by a
-/// <see cref="DatagramDetour"/>.
+/// <c>Packets</c>: all parts send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed, if need be by a
+/// <see cref="UdpFallback"/>.
 /// <see cref="HandoverReceiver"/> takes the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
 /// </item>
-/// <item><see cref="AgelessCopies"/> is no part of a handover, but needs the same access to the packets of the core (R17.11).</item>
-/// <item>The folder <c>Legacy</c> serves members of earlier releases, which have no handovers.</item>
+/// <item><c>Legacy</c> serves members of earlier releases, which have no handovers.</item>
 /// </list>
 /// </para>
 /// <para>
@@ -59,7 +58,16 @@ internal sealed class Handovers
             member,
             clock,
             Doubt,
-            wasReady => new StateFetch(member, Sender, clock, contents, pieces, lifetimes, seeds, wasReady)
+            wasReady => new StateFetch(
+                member,
+                Sender,
+                clock,
+                contents,
+                new MissingItems(member, Sender, clock, pieces),
+                lifetimes,
+                seeds,
+                wasReady
+            )
         );
         Leaving = new(
             member,
@@ -76,20 +84,29 @@ internal sealed class Handovers
                 )
         );
         var news = new NewsRequests(member, Sender, Leaving);
-        var calls = new SilentCalls(member, Sender, seeds, () => news.IsAnswered);
+        var polling = new DownMemberPolling(member, Sender, seeds, () => news.IsAnswered);
         var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, Joining);
-        var copies = new AgelessCopies(member, Sender);
-        var receiver = new HandoverReceiver(member, Sender, answers, contents, copies, Doubt)
+        var receiver = new HandoverReceiver(
+            member,
+            Sender,
+            answers,
+            contents,
+            Doubt,
+            (to, items) => Gossiped?.Invoke(to, items)
+        )
         {
-            Replied = (Action<HandoverReply>)Joining.Take + Leaving.Take + news.Take,
-            Refused = (Action<NodeIdentity>)Leaving.NoteRefusal + calls.AnswerRefusal,
+            Replied = (Action<HandoverReply>)Joining.OnReply + Leaving.OnReply + news.OnReply,
+            Refused = (Action<NodeIdentity>)Leaving.NoteRefusal + polling.AnswerRefusal,
             Offered = Joining.NoteOffered,
         };
-        Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, calls, pieces, copies];
+        Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, polling, pieces];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;
     }
+
+    /// <summary>Is raised with the destination and the items of each datagram of gossip.</summary>
+    public event Action<NodeIdentity, ArraySegment<SharedItem<NodeIdentity>>>? Gossiped;
 
     public HandoverSender Sender { get; }
     public MetadataDoubt Doubt { get; }

@@ -112,18 +112,15 @@ internal sealed class JoinRequests(HostedMember member) : Feature
     {
         if (attempt.Seed.Literal is { } literal)
         {
-            TakeAddresses(attempt, [literal], null);
+            OnResolved(attempt, [literal], null);
         }
         else
         {
-            member.Begin(
-                new LookUp(attempt.Seed),
-                (found, fault) => TakeAddresses(attempt, found ?? [], fault)
-            );
+            member.Begin(new LookUp(attempt.Seed), (found, fault) => OnResolved(attempt, found ?? [], fault));
         }
     }
 
-    private void TakeAddresses(Attempt attempt, IReadOnlyList<IPEndPoint> found, Exception? fault)
+    private void OnResolved(Attempt attempt, IReadOnlyList<IPEndPoint> found, Exception? fault)
     {
         var others = found
             .Select(NodeIdentity.Unknown)

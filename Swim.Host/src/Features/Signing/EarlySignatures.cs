@@ -37,6 +37,6 @@ internal sealed class EarlySignatures
     }
 
     /// <summary>Removes the signature of a member and returns it; the default value if there is none.</summary>
-    public Signature Take(NodeIdentity member) =>
+    public Signature Remove(NodeIdentity member) =>
         _signatures.Remove(member, out var signature) ? signature : default;
 }

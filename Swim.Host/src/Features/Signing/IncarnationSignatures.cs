@@ -72,7 +72,7 @@ internal sealed class IncarnationSignatures(
         )
         {
             _signers.Remove(occurred.Before.Identity);
-            _early.Take(occurred.Before.Identity);
+            _early.Remove(occurred.Before.Identity);
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class IncarnationSignatures(
         }
 
         // An early signature of a lower incarnation is of no use, because the higher one is already believed.
-        var early = _early.Take(member);
+        var early = _early.Remove(member);
         var isProved =
             early.Bytes is { } bytes
             && early.Incarnation >= incarnation

@@ -20,10 +20,10 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
     private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(2);
 
     // A request may need this much real time for its first compilation, and a fake minute would pass meanwhile.
-    private static readonly TimeSpan TaskPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan TaskTimeout = TimeSpan.FromSeconds(2);
 
     // Only a test that is about to fail waits this long, so it can allow for a very busy machine.
-    private static readonly TimeSpan LastPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FinalTimeout = TimeSpan.FromSeconds(5);
 
     // A clock that gains this much within one step makes timers due faster than the members can serve them.
     private static readonly TimeSpan MaxDrift = TimeSpan.FromMinutes(10);
@@ -105,7 +105,7 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
             await SettleAsync(cancellationToken).ConfigureAwait(false);
             var needsTime = waits.Exists(wait => !wait.Task.IsCompleted);
             var rest = limit - TimeSpan.FromTicks(Volatile.Read(ref _passedTicks) - passedBefore);
-            var patience = rest > TimeSpan.Zero ? TaskPatience : LastPatience;
+            var patience = rest > TimeSpan.Zero ? TaskTimeout : FinalTimeout;
 
             if (
                 task.IsCompleted

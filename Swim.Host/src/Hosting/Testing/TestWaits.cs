@@ -11,7 +11,7 @@ internal sealed class TestWaits
     private int _advances;
 
     /// <summary>For how much real time the clock may stand still during a wait before a warning says so. Tests change it.</summary>
-    public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(3);
+    public TimeSpan TimeLimit { get; set; } = TimeSpan.FromSeconds(3);
 
     public List<TestWait> Open
     {
@@ -70,7 +70,7 @@ internal sealed class TestWaits
         do
         {
             var before = clock.GetTimestamp();
-            await wait.Task.WaitAsync(Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await wait.Task.WaitAsync(TimeLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             if (wait.Task.IsCompleted)
             {
@@ -78,7 +78,7 @@ internal sealed class TestWaits
             }
 
             // A clock may move by a small amount at each reading.
-            if (Volatile.Read(ref _advances) == 0 && clock.GetElapsedTime(before) < Patience / 30)
+            if (Volatile.Read(ref _advances) == 0 && clock.GetElapsedTime(before) < TimeLimit / 30)
             {
                 return true;
             }

@@ -38,7 +38,7 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
     {
         var channel = state.Peers.Find(closure.Process)?.Channel;
 
-        if (channel is null || !channel.Signs.TryTakeVerdict(closure, verdict))
+        if (channel is null || !channel.Signs.TryApplyVerdict(closure, verdict))
         {
             return;
         }
@@ -54,7 +54,10 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
     /// <summary>A member that has left is not dialled, so its port is checked after any sign of TCP. It may still be finishing its requests.</summary>
     public void ExamineIfLeft(PeerChannel channel)
     {
-        if (channel.Peer.Standing == Standing.Left && channel.Signs.TakeClosureAfterLeaving() is { } closure)
+        if (
+            channel.Peer.Standing == Standing.Left
+            && channel.Signs.DequeueClosureAfterLeaving() is { } closure
+        )
         {
             state.Effects.Examine(closure);
         }

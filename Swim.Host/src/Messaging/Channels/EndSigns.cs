@@ -52,7 +52,7 @@ internal sealed class EndSigns(NodeIdentity process)
     public void Stopped() => HasStopped = true;
 
     /// <summary>Returns false if the verdict is on another closure than the present one.</summary>
-    public bool TryTakeVerdict(Closure closure, Fate verdict)
+    public bool TryApplyVerdict(Closure closure, Fate verdict)
     {
         if (closure != Closure)
         {
@@ -65,7 +65,7 @@ internal sealed class EndSigns(NodeIdentity process)
     }
 
     /// <summary>Returns the closure to examine for a process that has left, and each closure only once. A refusal then counts as a closure.</summary>
-    public Closure? TakeClosureAfterLeaving()
+    public Closure? DequeueClosureAfterLeaving()
     {
         if (HasStopped || Verdict != Fate.Unknown)
         {

@@ -10,12 +10,12 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
     /// R20.8: accepts no further message, and says farewell on each channel after its last message and reply. It calls back when
     /// all that can be reached have acknowledged. The caller then calls <see cref="Close"/>, or earlier if its time is up.
     /// </summary>
-    /// <param name="patience">How long calls and waiting messages may hold up the farewell.</param>
-    public void Stop(TimeSpan patience, Action stopped)
+    /// <param name="timeout">How long calls and waiting messages may hold up the farewell.</param>
+    public void Stop(TimeSpan timeout, Action stopped)
     {
         _stopped += stopped;
         state.IsStopping = true;
-        _hurryAt = state.Clock.After(patience);
+        _hurryAt = state.Clock.After(timeout);
         state.WakeAt(_hurryAt);
 
         foreach (var transmission in messenger.Transmissions.Unrouted)

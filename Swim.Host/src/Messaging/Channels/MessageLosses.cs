@@ -69,7 +69,7 @@ internal sealed class MessageLosses(MessengerState state)
         // The name comes from another process, so it must not become the value of an attribute.
         state.Telemetry.Dropped(null);
 
-        if (channel.TakeWarningOfUnclaimed(state.Now))
+        if (channel.TryWarnOfUnclaimed(state.Now))
         {
             Log.MessageUnclaimed(
                 state.Logger,

@@ -123,7 +123,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         Outbox.Trim();
     }
 
-    public void TakePeerEpoch(ulong peerEpoch) => PeerEpoch = peerEpoch;
+    public void SetPeerEpoch(ulong peerEpoch) => PeerEpoch = peerEpoch;
 
     /// <summary>R20.3: the handshake has ended, so a status is due, and all unacknowledged records are sent again.</summary>
     public void Resume(long now)
@@ -171,7 +171,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     public void ReopenOutboxIfHalfFree(int bufferBytes) => IsOutboxFull &= Outbox.Bytes > bufferBytes / 2;
 
     /// <summary>Takes the full names of a status. What is left of earlier credit stays, also a debt from a long message.</summary>
-    public void TakeCredit(Dictionary<string, long> granted, int maxCredit) =>
+    public void SetCredit(Dictionary<string, long> granted, int maxCredit) =>
         _fullThere = granted.ToDictionary(
             entry => entry.Key,
             entry => Math.Min(_fullThere.GetValueOrDefault(entry.Key) + entry.Value, maxCredit),
@@ -206,7 +206,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         UnreportedBytes = 0;
     }
 
-    public void TakeEcho(long pingedAt) => WholeAsOf = Math.Max(WholeAsOf, pingedAt);
+    public void OnEcho(long pingedAt) => WholeAsOf = Math.Max(WholeAsOf, pingedAt);
 
     public void KeepBaggage(TraceHeaders? announced) => _nextTrace = announced;
 
@@ -222,7 +222,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     }
 
     /// <summary>Returns whether a message without a receiver may be logged now, which is so once a minute.</summary>
-    public bool TakeWarningOfUnclaimed(long now)
+    public bool TryWarnOfUnclaimed(long now)
     {
         var isDue = now >= _quietUntil;
         _quietUntil = isDue ? now + TimeSpan.TicksPerMinute : _quietUntil;

@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>The socket of a <see cref="ChannelConnection"/>. No call waits, and none calls the messenger back at once.</summary>
 internal interface IChannelSocket
 {
-    /// <summary>Asks to call <see cref="RecordWriter.TakeOutput"/> and write its bytes, until it returns none.</summary>
+    /// <summary>Asks to call <see cref="RecordWriter.DequeueOutput"/> and write its bytes, until it returns none.</summary>
     void Flush();
 
     void Close();

@@ -19,7 +19,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
         if (Port.Sockets.TryGetValue((segment.Sender, segment.Id), out var socket))
         {
-            socket.Take(segment);
+            socket.OnSegment(segment);
         }
         else if (segment.Kind == SegmentKind.Open && !segment.Sender.HasSameAddress(state.Own.Identity))
         {
@@ -27,7 +27,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
             socket = new DatagramSocket(Port, connection, state.Own, segment.Sender, segment.Id);
             connection.Socket = socket;
             messenger.Connections.TrackUnproved(connection);
-            socket.Take(segment);
+            socket.OnSegment(segment);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     {
         channel.Dials.Failed(state.Now);
 
-        if (channel.Peer.Standing == Standing.Active && channel.Dials.TakeWarningOfFailures(state.Now))
+        if (channel.Peer.Standing == Standing.Active && channel.Dials.TryWarnOfFailures(state.Now))
         {
             Log.ChannelFailed(state.Logger, $"{channel.Peer}", reason);
         }
@@ -218,7 +218,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
             ? state.Effects.Connect(trial, peer)
             : new DatagramSocket(Port, trial, state.Own!, peer, ChannelSegment.DrawNumber());
 
-        if (triesTcp && channel.Dials.TakeWarningOfDatagrams(state.Now))
+        if (triesTcp && channel.Dials.TryWarnOfDatagrams(state.Now))
         {
             Log.ChannelUsesDatagrams(state.Logger, $"{channel.Peer}");
         }

@@ -85,7 +85,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
     }
 
-    public void Take(ChannelSegment segment)
+    public void OnSegment(ChannelSegment segment)
     {
         if (IsOpening && segment is { Kind: SegmentKind.Data, Token: not 0 })
         {
@@ -107,7 +107,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
         else if (segment.Kind == SegmentKind.Data)
         {
-            TakeData(segment);
+            OnData(segment);
         }
     }
 
@@ -152,7 +152,7 @@ internal sealed class DatagramSocket : IChannelSocket
         _port.WakeAt(_openAt);
     }
 
-    private void TakeData(ChannelSegment segment)
+    private void OnData(ChannelSegment segment)
     {
         _sending.Acknowledge(segment.Received, Now);
 
@@ -163,7 +163,7 @@ internal sealed class DatagramSocket : IChannelSocket
             _owesAnswer = true;
         }
 
-        while (!IsClosed && _receiving.TryTake(out var bytes))
+        while (!IsClosed && _receiving.TryDequeue(out var bytes))
         {
             Deliver(bytes.Span);
         }
@@ -202,7 +202,7 @@ internal sealed class DatagramSocket : IChannelSocket
 
         var head = _head with { Received = _receiving.Received };
 
-        while (_sending.TakeNext() is var (number, bytes))
+        while (_sending.DequeueDue() is var (number, bytes))
         {
             Send(head with { Number = number, Bytes = bytes });
             _owesAnswer = false;
@@ -221,7 +221,7 @@ internal sealed class DatagramSocket : IChannelSocket
     {
         if (_uncut.IsEmpty && _connection.IsWriting)
         {
-            _uncut = _port.Messenger.Writer.TakeOutput(_connection).Seal();
+            _uncut = _port.Messenger.Writer.DequeueOutput(_connection).Seal();
         }
 
         return !_uncut.IsEmpty;

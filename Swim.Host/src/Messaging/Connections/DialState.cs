@@ -46,7 +46,7 @@ internal sealed class DialState
     }
 
     /// <summary>Returns whether the caller must warn now that the dials keep failing.</summary>
-    public bool TakeWarningOfFailures(long now)
+    public bool TryWarnOfFailures(long now)
     {
         var isDue = HasFailed && now >= _warnOfFailuresAt;
         _warnOfFailuresAt = isDue ? MemberClock.Never : _warnOfFailuresAt;
@@ -54,7 +54,7 @@ internal sealed class DialState
     }
 
     /// <summary>The other process is back after an absence, so the next dial need not wait.</summary>
-    public void PeerReturned() => _failures.EndPause();
+    public void PeerReturned() => _failures.EndBackoff();
 
     public void ConnectionOpened(bool usesDatagrams, long now)
     {
@@ -69,7 +69,7 @@ internal sealed class DialState
     }
 
     /// <summary>Returns whether the caller must warn now that only datagrams pass. TCP counts as blocked from then on.</summary>
-    public bool TakeWarningOfDatagrams(long now)
+    public bool TryWarnOfDatagrams(long now)
     {
         var isDue = now >= _warnOfDatagramsAt;
         _warnOfDatagramsAt = isDue ? MemberClock.Never : _warnOfDatagramsAt;

@@ -60,12 +60,12 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
 
         connection.Key = state.Keys.FirstOrDefault(key => key.Number == greeting.Key);
         SendGreeting(connection, greeting.From);
-        TakeGreeting(connection, greeting);
+        OnGreeting(connection, greeting);
         return true;
     }
 
     /// <summary>Takes the answer to our greeting. Returns false if it is not from the expected process, or names another key.</summary>
-    public bool TryTakeAnswer(ChannelConnection connection, ReadOnlySpan<byte> frame)
+    public bool TryAcceptAnswer(ChannelConnection connection, ReadOnlySpan<byte> frame)
     {
         var own = connection.OwnGreeting;
 
@@ -86,7 +86,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
             return true;
         }
 
-        TakeGreeting(connection, answer);
+        OnGreeting(connection, answer);
         SendResume(connection);
         return true;
     }
@@ -94,7 +94,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
     /// <summary>Takes the Resume record of the other end, and opens the connection. Returns false if it must be closed.</summary>
     public bool TryResume(ChannelConnection connection, ReadOnlySpan<byte> frame)
     {
-        var isWhole = ChannelRecords.TryTake(ref frame, out var kind, out var body);
+        var isWhole = ChannelRecords.TryRead(ref frame, out var kind, out var body);
         var reader = new FieldReader(body);
         var epoch = reader.ReadNumber<ulong>();
         var knownEpoch = reader.ReadNumber<ulong>();
@@ -125,7 +125,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         }
 
         // A count that belongs to a state that this end has forgotten says nothing about the present records.
-        channel.TakePeerEpoch(epoch);
+        channel.SetPeerEpoch(epoch);
 
         if (!channel.Outbox.TryAcknowledge(knownEpoch == channel.Epoch ? received : 0))
         {
@@ -159,7 +159,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         connection.SendInHandshake(greeting.ToBytes());
     }
 
-    private static void TakeGreeting(ChannelConnection connection, ChannelGreeting greeting)
+    private static void OnGreeting(ChannelConnection connection, ChannelGreeting greeting)
     {
         connection.Frames.Cipher = connection.Key is { } key
             ? new ChannelCipher(key, connection.OwnGreeting, greeting)

@@ -34,9 +34,9 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
             isFaulty = connection.Stage switch
             {
-                ConnectionStage.Greeting => !messenger.Handshakes.TryTakeAnswer(connection, frame),
+                ConnectionStage.Greeting => !messenger.Handshakes.TryAcceptAnswer(connection, frame),
                 ConnectionStage.Resuming => !messenger.Handshakes.TryResume(connection, frame),
-                _ => !TryTakeRecords(connection.Channel!, frame),
+                _ => !TryReadRecords(connection.Channel!, frame),
             };
         }
 
@@ -49,29 +49,29 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         messenger.Stopping.CheckStopped();
     }
 
-    public bool TryTakeNumbered(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
+    public bool TryReadNumbered(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
     {
         var reader = new FieldReader(body);
 
         switch (kind)
         {
             case RecordKind.Sent or RecordKind.Published or RecordKind.Call:
-                return TryTakeMessage(channel, kind, body);
+                return TryReadMessage(channel, kind, body);
             case RecordKind.Reply:
-                return messenger.Calls.TryTakeReply(channel, body);
+                return messenger.Calls.TryReadReply(channel, body);
             case RecordKind.Cancel:
-                messenger.Calls.TakeCancel(channel, reader.ReadNumber<ulong>());
+                messenger.Calls.OnCancel(channel, reader.ReadNumber<ulong>());
                 return !reader.HasFailed;
             case RecordKind.Gap:
-                return TryTakeGap(channel, body);
+                return TryReadGap(channel, body);
             case RecordKind.Started:
-                return TryTakeStarted(channel, body);
+                return TryReadStarted(channel, body);
             case RecordKind.Ended:
-                messenger.Subscriptions.TakeEnded(channel, messenger.Subscriptions.FindInbox(ref reader));
+                messenger.Subscriptions.OnEnded(channel, messenger.Subscriptions.FindInbox(ref reader));
                 return !reader.HasFailed;
             case RecordKind.Echo:
                 var ping = reader.ReadNumber<ulong>();
-                channel.TakeEcho((long)Math.Min(ping, (ulong)state.Now));
+                channel.OnEcho((long)Math.Min(ping, (ulong)state.Now));
                 return !reader.HasFailed;
             case RecordKind.Farewell:
                 messenger.Subscriptions.MarkEnd(channel, isFarewell: true);
@@ -96,18 +96,18 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
     }
 
     /// <summary>Returns false if a record is malformed, or the other end breaks a rule.</summary>
-    private bool TryTakeRecords(PeerChannel channel, ReadOnlySpan<byte> frame)
+    private bool TryReadRecords(PeerChannel channel, ReadOnlySpan<byte> frame)
     {
         while (!frame.IsEmpty)
         {
-            if (!ChannelRecords.TryTake(ref frame, out var kind, out var body))
+            if (!ChannelRecords.TryRead(ref frame, out var kind, out var body))
             {
                 return false;
             }
 
             if (kind == RecordKind.Status)
             {
-                if (!TryTakeStatus(channel, body))
+                if (!TryReadStatus(channel, body))
                 {
                     return false;
                 }
@@ -116,7 +116,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
             }
 
             // After its farewell a process only answers pings, which no longer matter.
-            if (!channel.HasPeerStopped && !TryTakeNumbered(channel, kind, body))
+            if (!channel.HasPeerStopped && !TryReadNumbered(channel, kind, body))
             {
                 return false;
             }
@@ -143,7 +143,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         return channel.Outbox.Bytes < 2 * messenger.Calls.ReplyLimit;
     }
 
-    private bool TryTakeStatus(PeerChannel channel, ReadOnlySpan<byte> body)
+    private bool TryReadStatus(PeerChannel channel, ReadOnlySpan<byte> body)
     {
         var reader = new FieldReader(body);
         var received = reader.ReadNumber<ulong>();
@@ -160,7 +160,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
             return false;
         }
 
-        messenger.Backpressure.TakeFullNames(channel, granted);
+        messenger.Backpressure.OnCredit(channel, granted);
 
         // R20.7: the echo follows all that was accepted so far, or the gaps that stand for it. A gap that is behind a waiting message
         // cannot be sent yet, so the ping then stays unanswered.
@@ -178,7 +178,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         return true;
     }
 
-    private bool TryTakeGap(PeerChannel channel, ReadOnlySpan<byte> body)
+    private bool TryReadGap(PeerChannel channel, ReadOnlySpan<byte> body)
     {
         var reader = new FieldReader(body);
         var inbox = messenger.Subscriptions.FindInbox(ref reader);
@@ -186,17 +186,13 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
         if (!reader.HasFailed && inbox is not null)
         {
-            messenger.Subscriptions.TakeGap(
-                channel,
-                inbox,
-                count is 0 or > long.MaxValue ? null : (long)count
-            );
+            messenger.Subscriptions.OnGap(channel, inbox, count is 0 or > long.MaxValue ? null : (long)count);
         }
 
         return !reader.HasFailed;
     }
 
-    private bool TryTakeStarted(PeerChannel channel, ReadOnlySpan<byte> body)
+    private bool TryReadStarted(PeerChannel channel, ReadOnlySpan<byte> body)
     {
         var reader = new FieldReader(body);
         var inbox = messenger.Subscriptions.FindInbox(ref reader);
@@ -205,13 +201,13 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
         if (!reader.HasFailed && inbox is not null)
         {
-            messenger.Subscriptions.TakeStarted(channel, inbox, serial, ticksSinceMissed);
+            messenger.Subscriptions.OnStarted(channel, inbox, serial, ticksSinceMissed);
         }
 
         return !reader.HasFailed;
     }
 
-    private bool TryTakeMessage(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
+    private bool TryReadMessage(PeerChannel channel, RecordKind kind, ReadOnlySpan<byte> body)
     {
         var reader = new FieldReader(body);
         var callId = kind == RecordKind.Call ? reader.ReadNumber<ulong>() : 0;
@@ -234,7 +230,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         if (kind == RecordKind.Call)
         {
             var name = inbox?.Name ?? named.ReadText();
-            return messenger.Calls.TryTakeCall(
+            return messenger.Calls.TryAcceptCall(
                 channel,
                 callId,
                 name,

@@ -10,7 +10,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
     private const int LargeBatchSize = ChannelFrames.BatchSize / 4;
 
     /// <summary>The next frame to write, which is valid until the next call. If there is none, the socket waits for a flush.</summary>
-    public OutgoingFrame TakeOutput(ChannelConnection connection)
+    public OutgoingFrame DequeueOutput(ChannelConnection connection)
     {
         if (connection.Stage != ConnectionStage.Closed && connection.Handshake.TryDequeue(out var greeting))
         {
@@ -48,7 +48,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
     {
         if (channel.IsLocal)
         {
-            messenger.Reader.TryTakeNumbered(
+            messenger.Reader.TryReadNumbered(
                 channel,
                 (RecordKind)record[0],
                 record.AsSpan(ChannelRecords.HeadSize)
@@ -76,7 +76,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
         {
             var granted = new Dictionary<string, long>(channel.FullHere);
             QueueCredit.ClearGrants(channel);
-            messenger.Backpressure.TakeFullNames(channel, granted);
+            messenger.Backpressure.OnCredit(channel, granted);
         }
         else if (channel.IsConnected)
         {
@@ -100,7 +100,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
 
         while (channel.Outbox.HasUnsent && frames.PendingSize < ChannelFrames.BatchSize)
         {
-            frames.Write(channel.Outbox.TakeUnsent());
+            frames.Write(channel.Outbox.DequeueUnsent());
             records++;
         }
 

@@ -8,8 +8,8 @@ internal sealed class SendWindow
 
     private const int FirstSize = 4;
     private const int MaxDoublings = 8;
-    private const long MinPatience = 30 * TimeSpan.TicksPerMillisecond;
-    private const long MaxPatience = 400 * TimeSpan.TicksPerMillisecond;
+    private const long MinRetransmitTimeout = 30 * TimeSpan.TicksPerMillisecond;
+    private const long MaxRetransmitTimeout = 400 * TimeSpan.TicksPerMillisecond;
 
     private readonly List<Entry> _entries = [];
     private long _first;
@@ -34,7 +34,8 @@ internal sealed class SendWindow
 
     public bool HasRoom => _entries.Count < _size;
 
-    private long Patience => Math.Min((MinPatience + (2 * _roundTrip)) << _doublings, MaxPatience);
+    private long RetransmitTimeout =>
+        Math.Min((MinRetransmitTimeout + (2 * _roundTrip)) << _doublings, MaxRetransmitTimeout);
 
     /// <summary>The caller sends it before the next acknowledgement can come.</summary>
     public void Add(byte[] bytes, long now)
@@ -42,14 +43,14 @@ internal sealed class SendWindow
         if (_entries.Count == 0)
         {
             WaitingSince = now;
-            DueAt = now + Patience;
+            DueAt = now + RetransmitTimeout;
         }
 
         _entries.Add(new Entry(bytes, now));
     }
 
     /// <summary>Returns the next segment that is to be sent now; null if there is none.</summary>
-    public (long Number, byte[] Bytes)? TakeNext()
+    public (long Number, byte[] Bytes)? DequeueDue()
     {
         if (_sent >= Math.Min(_entries.Count, _size))
         {
@@ -84,7 +85,7 @@ internal sealed class SendWindow
         _size = Math.Min(_size + 1, MaxSize);
         Timeouts = 0;
         WaitingSince = now;
-        DueAt = _entries.Count == 0 ? MemberClock.Never : now + Patience;
+        DueAt = _entries.Count == 0 ? MemberClock.Never : now + RetransmitTimeout;
     }
 
     /// <summary>Begins again at the oldest segment. It sends fewer at a time, because the loss may have come from too many.</summary>
@@ -94,7 +95,7 @@ internal sealed class SendWindow
         Timeouts++;
         _sent = 0;
         _size = Math.Max(_size / 2, 2);
-        DueAt = now + Patience;
+        DueAt = now + RetransmitTimeout;
     }
 
     private sealed record Entry(byte[] Bytes, long AddedAt)
@@ -119,7 +120,7 @@ internal sealed class ReceiveWindow
         }
     }
 
-    public bool TryTake(out ReadOnlyMemory<byte> bytes)
+    public bool TryDequeue(out ReadOnlyMemory<byte> bytes)
     {
         var isThere = _early.Remove(Received, out bytes);
         Received += isThere ? 1 : 0;

@@ -5,7 +5,7 @@ namespace Swim.Host;
 /// <content>The way of one send, publish or call: its span, its receiver, and the wait for its end.</content>
 internal sealed partial class NodeMessenger
 {
-    private static readonly TimeSpan ResolvePause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ResolveInterval = TimeSpan.FromMilliseconds(50);
 
     private ulong _lastCallId;
 
@@ -136,10 +136,10 @@ internal sealed partial class NodeMessenger
             }
             catch (SwimMessageException exception)
                 when (exception is { Error: MessageError.MemberGone, MayHaveBeenHandled: false }
-                    && TimeLeft() > ResolvePause
+                    && TimeLeft() > ResolveInterval
                 )
             {
-                await Task.Delay(ResolvePause, Clock, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(ResolveInterval, Clock, cancellationToken).ConfigureAwait(false);
             }
         }
 

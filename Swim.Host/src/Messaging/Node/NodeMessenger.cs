@@ -65,14 +65,14 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     }
 
     /// <summary>Delivers what was accepted and says farewell, until the token is cancelled.</summary>
-    /// <param name="patience">How long calls and waiting messages may hold up the farewell.</param>
-    public async Task StopAsync(TimeSpan patience, CancellationToken cancellationToken)
+    /// <param name="timeout">How long calls and waiting messages may hold up the farewell.</param>
+    public async Task StopAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var stopped = new TaskCompletionSource();
 
         using (var scope = Driver.EnterUpToDate())
         {
-            scope.Messenger.Stopping.Stop(patience, () => Scheduler.Post(stopped.SetResult));
+            scope.Messenger.Stopping.Stop(timeout, () => Scheduler.Post(stopped.SetResult));
         }
 
         await stopped

@@ -16,7 +16,7 @@ internal sealed class NodeSubscription : ISwimSubscription
 
     /// <param name="name">The name or topic.</param>
     /// <param name="owner">Who uses it.</param>
-    /// <param name="wake">Wakes a reader that uses <see cref="Take()"/>; null for one that enumerates.</param>
+    /// <param name="wake">Wakes a reader that uses <see cref="Read()"/>; null for one that enumerates.</param>
     public NodeSubscription(NodeMessenger messenger, string name, NameOwner owner, Action? wake = null)
     {
         _messenger = messenger;
@@ -95,7 +95,7 @@ internal sealed class NodeSubscription : ISwimSubscription
             {
                 cancellationToken.ThrowIfCancellationRequested();
 
-                if (TakeOrWait(out var arrival) is { } message)
+                if (ReadOrWait(out var arrival) is { } message)
                 {
                     yield return message;
                 }
@@ -138,13 +138,13 @@ internal sealed class NodeSubscription : ISwimSubscription
     }
 
     /// <summary>Returns the next message, or null if none waits.</summary>
-    public SwimMessage? Take()
+    public SwimMessage? Read()
     {
         SwimMessage? message;
 
         using (var scope = _messenger.Driver.Enter())
         {
-            message = TakeFrom(scope.Messenger);
+            message = ReadFrom(scope.Messenger);
         }
 
         Count(message);
@@ -152,14 +152,14 @@ internal sealed class NodeSubscription : ISwimSubscription
     }
 
     /// <summary>Returns the next message, or else a task for its arrival. At the end there is neither.</summary>
-    private SwimMessage? TakeOrWait(out Task? arrival)
+    private SwimMessage? ReadOrWait(out Task? arrival)
     {
         SwimMessage? message;
         arrival = null;
 
         using (var scope = _messenger.Driver.Enter())
         {
-            message = TakeFrom(scope.Messenger);
+            message = ReadFrom(scope.Messenger);
 
             if (message is null && !_subscriber.HasEnded)
             {
@@ -172,9 +172,9 @@ internal sealed class NodeSubscription : ISwimSubscription
         return message;
     }
 
-    private SwimMessage? TakeFrom(Messenger messenger)
+    private SwimMessage? ReadFrom(Messenger messenger)
     {
-        var message = messenger.Subscriptions.Take(_subscriber);
+        var message = messenger.Subscriptions.Read(_subscriber);
 
         if (message?.Call is { } call)
         {

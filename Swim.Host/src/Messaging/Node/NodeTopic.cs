@@ -64,7 +64,7 @@ internal sealed class NodeTopic : ITopicReader
         CancellationToken cancellationToken
     ) => _member.CallAsync(to, Name, payload, timeout ?? _messenger.Options.CallTimeout, cancellationToken);
 
-    public SwimMessage? Take() => _subscription.Take();
+    public SwimMessage? Read() => _subscription.Read();
 
     public void Dispose() => _subscription.Dispose();
 

@@ -146,7 +146,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     }
 
     /// <summary>Returns null if the queue is empty. The reader is then woken by the next message, or by the end.</summary>
-    public SwimMessage? Take()
+    public SwimMessage? Dequeue()
     {
         if (!_queue.TryDequeue(out var entry))
         {

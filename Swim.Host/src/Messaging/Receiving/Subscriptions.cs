@@ -75,7 +75,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
 
         subscriber.End();
 
-        while (subscriber.Take() is { } message)
+        while (subscriber.Dequeue() is { } message)
         {
             if (message.Call is { } call)
             {
@@ -105,13 +105,13 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     }
 
     /// <summary>The next message or mark; null if there is none now. Calls whose callers no longer wait are left out.</summary>
-    public SwimMessage? Take(Subscriber subscriber)
+    public SwimMessage? Read(Subscriber subscriber)
     {
         SwimMessage? message;
 
         do
         {
-            message = subscriber.Take();
+            message = subscriber.Dequeue();
         } while (message?.Call is { HasEnded: true });
 
         if (subscriber.Inbox.Paused.Count > 0 && !state.IsClosed)
@@ -183,7 +183,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         }
     }
 
-    public void TakeStarted(PeerChannel channel, Inbox inbox, ulong serial, ulong ticksSinceMissed)
+    public void OnStarted(PeerChannel channel, Inbox inbox, ulong serial, ulong ticksSinceMissed)
     {
         AddPublisher(channel, inbox);
 
@@ -210,7 +210,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     }
 
     /// <summary>The process stays a publisher of the topic, but one that no longer vouches for this subscription.</summary>
-    public void TakeEnded(PeerChannel channel, Inbox? inbox)
+    public void OnEnded(PeerChannel channel, Inbox? inbox)
     {
         if (inbox is not null)
         {
@@ -247,7 +247,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         messenger.Credit.PauseIfFull(channel, inbox);
     }
 
-    public void TakeGap(PeerChannel channel, Inbox inbox, long? count)
+    public void OnGap(PeerChannel channel, Inbox inbox, long? count)
     {
         inbox.Sources.TryAdd(channel, new InboxSource(state.Now, IsPublisher: false));
         inbox.Subscribers.ForEach(subscriber => subscriber.AddGap(channel.Peer.Identity, count));

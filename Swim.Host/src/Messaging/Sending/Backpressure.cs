@@ -108,9 +108,9 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    public void TakeFullNames(PeerChannel channel, Dictionary<string, long> granted)
+    public void OnCredit(PeerChannel channel, Dictionary<string, long> granted)
     {
-        channel.TakeCredit(granted, maxCredit: state.Options.BufferBytes);
+        channel.SetCredit(granted, maxCredit: state.Options.BufferBytes);
         AdmitWaiters(channel);
     }
 

@@ -40,7 +40,7 @@ internal sealed class Outbox
         Bytes += CostOf(record);
     }
 
-    public byte[] TakeUnsent()
+    public byte[] DequeueUnsent()
     {
         var record = Slot(_next++);
         Transmitted = Math.Max(Transmitted, _next);

@@ -201,7 +201,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
             if (_unwritten.IsEmpty)
             {
-                var frame = TakeOutput();
+                var frame = DequeueOutput();
                 _unwritten = frame.Seal();
                 isSmallBatch = frame.IsSmallBatch;
             }
@@ -231,7 +231,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
             if (isSmallBatch)
             {
-                _thread.PostAfterPause(_write);
+                _thread.PostDelayed(_write);
                 return;
             }
         }
@@ -239,10 +239,10 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         Flush();
     }
 
-    private OutgoingFrame TakeOutput()
+    private OutgoingFrame DequeueOutput()
     {
         using var scope = _driver.Enter();
-        return scope.Messenger.Writer.TakeOutput(_connection);
+        return scope.Messenger.Writer.DequeueOutput(_connection);
     }
 
     /// <summary>An exception that is none of the socket can come from the application's listener of a metric.</summary>

@@ -39,10 +39,10 @@ internal sealed class SocketThread : ISerialQueue
     private const int OpenWakeMilliseconds = 1000;
 
     private static readonly TimeSpan ReplyWait = TimeSpan.FromMicroseconds(50);
-    private static readonly TimeSpan Pause = TimeSpan.FromMicroseconds(100);
+    private static readonly TimeSpan Delay = TimeSpan.FromMicroseconds(100);
 
     private readonly ConcurrentQueue<Action> _posted = [];
-    private readonly Queue<Action> _paused = [];
+    private readonly Queue<Action> _delayed = [];
     private readonly ManualResetEventSlim _event = new();
     private readonly Dictionary<Socket, IServedSocket> _served = [];
     private readonly List<Socket> _reading = [];
@@ -85,7 +85,7 @@ internal sealed class SocketThread : ISerialQueue
     }
 
     /// <summary>Runs work after 100 microseconds, or sooner if other work comes. Only this thread's own work may call it.</summary>
-    public void PostAfterPause(Action work) => _paused.Enqueue(work);
+    public void PostDelayed(Action work) => _delayed.Enqueue(work);
 
     public ITimer CreateTimer(TimeProvider clock, Action ring) =>
         ThreadStarter.Shared.CreateTimer(clock, Post, ring);
@@ -145,7 +145,7 @@ internal sealed class SocketThread : ISerialQueue
             EndPause();
             ServeSockets();
 
-            if (HasWork || _paused.Count > 0)
+            if (HasWork || _delayed.Count > 0)
             {
                 continue;
             }
@@ -191,12 +191,12 @@ internal sealed class SocketThread : ISerialQueue
 
     private void EndPause()
     {
-        if (_paused.Count > 0)
+        if (_delayed.Count > 0)
         {
-            AwaitWork(Pause);
+            AwaitWork(Delay);
         }
 
-        while (_paused.TryDequeue(out var work))
+        while (_delayed.TryDequeue(out var work))
         {
             _posted.Enqueue(work);
         }

@@ -158,7 +158,7 @@ internal static class ChannelRecords
         BinaryPrimitives.ReadUInt64LittleEndian(record.AsSpan(HeadSize));
 
     /// <summary>Takes the first record off the content of a frame. Returns false if the content ends within it.</summary>
-    public static bool TryTake(
+    public static bool TryRead(
         ref ReadOnlySpan<byte> content,
         out RecordKind kind,
         out ReadOnlySpan<byte> body

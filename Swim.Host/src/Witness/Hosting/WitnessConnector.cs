@@ -9,14 +9,14 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class WitnessConnector(DbDataSource source)
 {
-    private static readonly TimeSpan MinPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan TokenPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TokenTimeout = TimeSpan.FromSeconds(15);
 
     // The request that waits in the pool. It keeps its place there from one attempt to the next.
     private Task<DbConnection>? _request;
 
     // How long the pool may take; null until it has given a connection, which shows how slow an ordinary login is.
-    private TimeSpan? _patience;
+    private TimeSpan? _timeout;
 
     /// <summary>Whether the last connection was opened outside the pool.</summary>
     public bool IsOutsidePool { get; private set; }
@@ -26,16 +26,16 @@ internal sealed class WitnessConnector(DbDataSource source)
 
     public DbConnection Open()
     {
-        if (_patience is not { } patience)
+        if (_timeout is not { } timeout)
         {
             var began = TimeProvider.System.GetTimestamp();
             var first = OpenInPool();
-            _patience = MinPatience + TimeProvider.System.GetElapsedTime(began);
+            _timeout = MinTimeout + TimeProvider.System.GetElapsedTime(began);
             return first;
         }
 
         var request = _request is { IsFaulted: false } waiting ? waiting : BeginRequest();
-        IsOutsidePool = Task.WaitAny([request], patience) < 0;
+        IsOutsidePool = Task.WaitAny([request], timeout) < 0;
         _request = IsOutsidePool ? request : null;
 
         try
@@ -161,7 +161,7 @@ internal sealed class WitnessConnector(DbDataSource source)
         }
 
         // A provider that never answers must not hold the thread of the witness.
-        if (Task.WaitAny([copying], TokenPatience) < 0)
+        if (Task.WaitAny([copying], TokenTimeout) < 0)
         {
             throw new TimeoutException("The password provider of the data source does not answer.");
         }

@@ -9,14 +9,14 @@ namespace Swim.Host;
 /// The table of the witness in a real database. It has a thread and a connection of its own and calls the driver synchronously, because the
 /// row must be renewed while the application has used up its thread pool or its connections. The SQL is the same for all databases.
 /// <para>
-/// R24.7: the marks of a process are in a second row, because the table has no free column and the application may not be allowed to add one.
+/// R24.7: the reservations of a process are in a second row, because the table has no free column and the application may not be allowed to add one.
 /// That row has another cluster name, so earlier releases never read it. One statement renews both rows.
 /// </para>
 /// </summary>
 internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 {
     private const int TimeoutSeconds = 3;
-    private const string MarksPrefix = "swim:marks/";
+    private const string ReservationsPrefix = "swim:marks/";
 
     private static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
@@ -51,10 +51,15 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     public Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now) =>
         Begin(() =>
         {
-            // The marks come first, because a row without them would pass for that of an earlier release.
-            if (FindVote(MarksIdOf(row.Member)) is null)
+            // The reservations come first, because a row without them would pass for that of an earlier release.
+            if (FindVote(ReservationsIdOf(row.Member)) is null)
             {
-                Insert(MarksIdOf(row.Member), MarksNameOf(cluster), seat: 0, winner: TextOf(row.Marks));
+                Insert(
+                    ReservationsIdOf(row.Member),
+                    ReservationsNameOf(cluster),
+                    seat: 0,
+                    winner: TextOf(row.Reservations)
+                );
             }
 
             if (FindVote($"{row.Member}") is { } present)
@@ -81,18 +86,18 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         Begin(() =>
             Change(
                 $"UPDATE {Name} SET renewals = @renewals, removals = @removals, renewed_at = @now, "
-                    + "winner = CASE WHEN member_id = @second THEN @marks ELSE winner END "
+                    + "winner = CASE WHEN member_id = @second THEN @reservations ELSE winner END "
                     + "WHERE member_id IN (@member, @second) AND (member_id = @second OR seat = @seat) AND renewals <= @renewals",
                 [
                     .. ValuesOf($"{row.Member}", row, vote, now),
-                    ("@second", MarksIdOf(row.Member)),
-                    ("@marks", TextOf(row.Marks)),
+                    ("@second", ReservationsIdOf(row.Member)),
+                    ("@reservations", TextOf(row.Reservations)),
                 ]
             ) == 2
         );
 
     /// <summary>It counts the requests, because some drivers of MySQL report only the rows that have changed.</summary>
-    public Task<bool> TakeVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
+    public Task<bool> ClaimVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
         Begin(() =>
             Change(
                 $"UPDATE {Name} SET seat = @next, winner = @asker, requests = requests + 1 "
@@ -108,13 +113,13 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         Begin<WitnessRow[]>(() =>
         {
             using var command = Command(
-                $"SELECT member_id, renewals, removals, cluster_name, winner FROM {Name} WHERE cluster_name IN (@cluster, @marks)",
+                $"SELECT member_id, renewals, removals, cluster_name, winner FROM {Name} WHERE cluster_name IN (@cluster, @reservations)",
                 ("@cluster", cluster),
-                ("@marks", MarksNameOf(cluster))
+                ("@reservations", ReservationsNameOf(cluster))
             );
             using var reader = command.ExecuteReader();
             var rows = new List<WitnessRow>();
-            var marks = new Dictionary<string, WitnessMarks?>();
+            var reservations = new Dictionary<string, WitnessReservations?>();
 
             while (reader.Read())
             {
@@ -123,17 +128,24 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
                 // Some databases compare texts without their case.
                 if (reader.GetString(3) == cluster && NodeIdentity.TryParse(id, out var member))
                 {
-                    rows.Add(new WitnessRow(member, reader.GetInt64(1), reader.GetInt64(2), Marks: null));
+                    rows.Add(
+                        new WitnessRow(member, reader.GetInt64(1), reader.GetInt64(2), Reservations: null)
+                    );
                 }
-                else if (id.StartsWith(MarksPrefix, StringComparison.Ordinal))
+                else if (id.StartsWith(ReservationsPrefix, StringComparison.Ordinal))
                 {
-                    marks[id] = WitnessMarks.Parse(reader.GetString(4));
+                    reservations[id] = WitnessReservations.Parse(reader.GetString(4));
                 }
             }
 
             return
             [
-                .. rows.Select(row => row with { Marks = marks.GetValueOrDefault(MarksIdOf(row.Member)) }),
+                .. rows.Select(row =>
+                    row with
+                    {
+                        Reservations = reservations.GetValueOrDefault(ReservationsIdOf(row.Member)),
+                    }
+                ),
             ];
         });
 
@@ -142,7 +154,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             Change(
                 $"DELETE FROM {Name} WHERE member_id IN (@member, @second)",
                 ("@member", $"{member}"),
-                ("@second", MarksIdOf(member))
+                ("@second", ReservationsIdOf(member))
             ) > 0
         );
 
@@ -155,13 +167,14 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         }
     }
 
-    private static string MarksIdOf(NodeIdentity member) => $"{MarksPrefix}{member}";
+    private static string ReservationsIdOf(NodeIdentity member) => $"{ReservationsPrefix}{member}";
 
     /// <summary>It has a hash of the cluster's name, because that name alone can fill the column.</summary>
-    private static string MarksNameOf(string cluster) =>
-        MarksPrefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)), 0, 8);
+    private static string ReservationsNameOf(string cluster) =>
+        ReservationsPrefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)), 0, 8);
 
-    private static string TextOf(WitnessMarks? marks) => $"{marks ?? WitnessMarks.None}";
+    private static string TextOf(WitnessReservations? reservations) =>
+        $"{reservations ?? WitnessReservations.None}";
 
     private static (string, object)[] ValuesOf(string id, WitnessRow row, long vote, DateTimeOffset now) =>
         [

@@ -206,7 +206,7 @@ internal sealed class CacheKeeper : Extension
     /// <summary>After it has left, a member no longer shows that it never joined. Without channels it also needs the tags of the others.</summary>
     public override void RanOutOfTime()
     {
-        if (Sender.HasSent && (View.IsJoining || !(_instances.HasChannels || Sender.IsReady)))
+        if (Sender.HasSent && (View.IsSeeking || !(_instances.HasChannels || Sender.IsReady)))
         {
             WarnOfLoss("it has not joined the cluster");
         }
@@ -248,7 +248,7 @@ internal sealed class CacheKeeper : Extension
         Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor = _isSoleSurvivor && snapshot.Members.All(HasEnded);
 
-        if (_absences.TakeRefuted(snapshot))
+        if (_absences.RestoreRefuted(snapshot))
         {
             _catchUp.Require();
         }
@@ -271,7 +271,7 @@ internal sealed class CacheKeeper : Extension
         }
 
         _events.Step(unconfirmed, Sender.IsReady);
-        TakeConfirmation(unconfirmed);
+        OnConfirmation(unconfirmed);
         PublishTrust();
         ReportTrust();
         Sender.ResendIfLost();
@@ -294,7 +294,7 @@ internal sealed class CacheKeeper : Extension
         Effects.WakeAt(_stepAt);
     }
 
-    private void TakeConfirmation(TimeSpan unconfirmed)
+    private void OnConfirmation(TimeSpan unconfirmed)
     {
         var lateAfter = _options.MaxStaleTime / 4;
 

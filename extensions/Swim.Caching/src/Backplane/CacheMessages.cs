@@ -53,7 +53,7 @@ internal static class CacheMessages
     public static byte[] WhoIsAbsent { get; } = [(byte)CacheMessageKind.WhoIsAbsent];
 
     /// <summary>Writes the first removals as one batch, and takes them from the span.</summary>
-    public static byte[] TakeBatch(ref ReadOnlySpan<Removal> removals, DateTimeOffset now)
+    public static byte[] WriteNextBatch(ref ReadOnlySpan<Removal> removals, DateTimeOffset now)
     {
         var size = HeaderSize;
         var count = 0;

@@ -120,7 +120,7 @@ internal sealed class RemovalSender(
         {
             Volatile.Write(ref _sentAtTimestamp, _clock.GetTimestamp());
             _hasSent = true;
-            var batch = CacheMessages.TakeBatch(ref removals, _clock.GetUtcNow());
+            var batch = CacheMessages.WriteNextBatch(ref removals, _clock.GetUtcNow());
             var publishing = CountUntilAcceptedAsync(
                 effects.Topic.PublishAsync(batch),
                 batch.Length + MessageBounds.Overhead

@@ -42,7 +42,7 @@ public static class CachingBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var options = CacheRegistration.OptionsOf(configure);
         builder.Services.AddHybridCache();
-        var inner = TakeOver<HybridCache>(
+        var inner = RemoveRegistration<HybridCache>(
             builder.Services,
             typeof(HybridCacheOptions),
             nameof(AddClusterCache)
@@ -120,7 +120,11 @@ public static class CachingBuilderExtensions
         ArgumentNullException.ThrowIfNull(keyPrefix);
         var options = CacheRegistration.OptionsOf(configure);
         builder.Services.AddMemoryCache();
-        TakeOver<IMemoryCache>(builder.Services, typeof(MemoryCache), nameof(AddClusterMemoryCache));
+        RemoveRegistration<IMemoryCache>(
+            builder.Services,
+            typeof(MemoryCache),
+            nameof(AddClusterMemoryCache)
+        );
 
         ReplacedService<IMemoryCache>.Add(
             builder,
@@ -172,7 +176,7 @@ public static class CachingBuilderExtensions
         );
 
     /// <summary>Removes the registration of a cache, which must come from the library that has this type.</summary>
-    private static ServiceDescriptor TakeOver<TService>(
+    private static ServiceDescriptor RemoveRegistration<TService>(
         IServiceCollection services,
         Type library,
         string call

@@ -275,7 +275,7 @@ public static class PartitioningBuilderExtensions
                 // A job that does not end is waited for as long as the host waits for its services.
                 FinishTime = Timeout.InfiniteTimeSpan,
             };
-            JobLimit.Of(member).Take();
+            JobLimit.Of(member).AddPermanent();
             JobRunner.Attach(member, setup);
         }
     }

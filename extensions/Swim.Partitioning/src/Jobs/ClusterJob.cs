@@ -66,8 +66,8 @@ public static class ClusterJob
         var keyName = KeyNameOf(cluster, name);
         string[] keys = [RunMark.KeyOf(keyName), RunMark.ReservedKeyOf(keyName)];
         return keys.Select(key => RunMark.Parse(cluster.GetStateText(key)))
-            .Where(mark => mark is { HasRun: true })
-            .Max(mark => mark?.Time);
+            .Where(lastRun => lastRun is { HasRun: true })
+            .Max(lastRun => lastRun?.Time);
     }
 
     /// <summary>

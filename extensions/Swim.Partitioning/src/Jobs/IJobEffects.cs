@@ -32,13 +32,13 @@ internal interface IJobEffects
     void EndWait(string reason);
 
     /// <summary>Tells all members of a run, of this member or of another. It replaces no value of the application.</summary>
-    void Share(string key, RunMark mark, bool isOwn);
+    void Share(string key, RunMark lastRun, bool isOwn);
 
     /// <summary>Sets a key, unless it has a value that must not be replaced. A run may have set the key since this step has looked at it.</summary>
     void Publish(string key, byte[] state, Func<ReadOnlyMemory<byte>, bool> mayReplace);
 
     /// <summary>Keeps a run for the next process.</summary>
-    void Save(RunMark mark, ScheduleMark? schedule);
+    void Save(RunMark lastRun, AppliedSchedule? schedule);
 }
 
 /// <summary>What a job knows of its member, which has started, at one moment.</summary>

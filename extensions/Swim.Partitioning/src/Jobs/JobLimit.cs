@@ -24,7 +24,7 @@ internal sealed class JobLimit
     }
 
     /// <summary>Counts a job that lasts as long as its member. Its registration has checked the limit.</summary>
-    public void Take() => Interlocked.Increment(ref _count);
+    public void AddPermanent() => Interlocked.Increment(ref _count);
 
     /// <summary>Counts a job until it has ended.</summary>
     /// <exception cref="InvalidOperationException">There is no room for it.</exception>

@@ -22,7 +22,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private JobMetrics? _metrics;
     private bool _hasMember;
     private string? _obstacle;
-    private (string Key, RunMark Mark)? _sharing;
+    private (string Key, RunMark LastRun)? _sharing;
     private AwakeTime _eventAt;
     private int _writes;
     private bool _hasWarnedOfSeeds;
@@ -209,18 +209,21 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     void IJobEffects.EndWait(string reason) => Jobs.WaitLog.Withdraw(Job, reason);
 
     /// <summary>If it fails, a later step tries again.</summary>
-    void IJobEffects.Share(string key, RunMark mark, bool isOwn)
+    void IJobEffects.Share(string key, RunMark lastRun, bool isOwn)
     {
-        // The mark of a file must not replace a later one that has not arrived yet.
-        if ((key, mark) != _sharing && (isOwn || View is { Phase: MemberPhase.Joined, AwaitsSync: false }))
+        // The last run of a file must not replace a later one that has not arrived yet.
+        if ((key, lastRun) != _sharing && (isOwn || View is { Phase: MemberPhase.Joined, AwaitsSync: false }))
         {
-            _sharing = (key, mark);
-            TrackWrite(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{mark}"), RunMark.IsMark), Shared);
+            _sharing = (key, lastRun);
+            TrackWrite(
+                Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{lastRun}"), RunMark.IsMark),
+                Shared
+            );
         }
 
         void Shared(Exception? failure)
         {
-            _sharing = _sharing == (key, mark) ? null : _sharing;
+            _sharing = _sharing == (key, lastRun) ? null : _sharing;
 
             if (failure is not null && isOwn)
             {
@@ -232,7 +235,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     void IJobEffects.Publish(string key, byte[] state, Func<ReadOnlyMemory<byte>, bool> mayReplace) =>
         TrackWrite(Member.SetStateAsync(key, state, mayReplace), null);
 
-    void IJobEffects.Save(RunMark mark, ScheduleMark? schedule) => _saver.Save(mark, schedule);
+    void IJobEffects.Save(RunMark lastRun, AppliedSchedule? schedule) => _saver.Save(lastRun, schedule);
 
     private void Start(SavedRun saved)
     {

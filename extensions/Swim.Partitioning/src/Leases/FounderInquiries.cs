@@ -6,7 +6,7 @@ namespace Swim.Partitioning;
 /// <summary>Asks the witness and the machines of silent members for evidence. Thousands of leases may want it at once, and share one question.</summary>
 internal sealed class FounderInquiries(IExtensionEffects effects)
 {
-    private const long Pause = TimeSpan.TicksPerSecond / 2;
+    private const long Interval = TimeSpan.TicksPerSecond / 2;
 
     private readonly HashSet<NodeIdentity> _checked = [];
     private AwakeTime _checkAt;
@@ -17,7 +17,7 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
     {
         if (effects.AwakeNow >= _watchAt)
         {
-            _watchAt = effects.AwakeNow + Pause;
+            _watchAt = effects.AwakeNow + Interval;
             MemberWitness.Of(effects.Member).Watch();
         }
     }
@@ -27,7 +27,7 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
     {
         if (effects.AwakeNow >= _checkAt)
         {
-            _checkAt = effects.AwakeNow + Pause;
+            _checkAt = effects.AwakeNow + Interval;
             _checked.Clear();
         }
 

@@ -29,8 +29,8 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
 
     public LeaseId Id => Settings.Id;
 
-    /// <inheritdoc cref="LeaseSettings.Mark"/>
-    public WitnessMarks Mark { get; } = settings.Mark;
+    /// <inheritdoc cref="LeaseSettings.Reservation"/>
+    public WitnessReservations Reservation { get; } = settings.Reservation;
 
     public LeaseState<NodeIdentity> State => _state;
 
@@ -86,7 +86,7 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     /// <summary>Takes the outcome of a step, and tells the jobs if it concerns them.</summary>
     /// <param name="members">Has the names of the members.</param>
     /// <param name="isNews">Whether the jobs are to be told in any case.</param>
-    public void Take(in LeaseOutcome<NodeIdentity> outcome, LeaseMembers members, bool isNews, AwakeTime now)
+    public void Apply(in LeaseOutcome<NodeIdentity> outcome, LeaseMembers members, bool isNews, AwakeTime now)
     {
         var before = _state;
         _state = outcome.State;

@@ -104,10 +104,10 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
         Step(LeaseEvent<NodeIdentity>.NewMayRepeatRunOf(member));
 
     /// <summary>R22.6: reports the begin or the end of a scheduled run.</summary>
-    public void Report(long number, string? mark, LatestRun run, int failures)
+    public void Report(long number, string? lastRun, LatestRun run, int failures)
     {
         using var scope = driver.Enter();
-        var progress = new JobProgress(number, kept.NextReport(), mark, run, failures, Progress?.Crashes);
+        var progress = new JobProgress(number, kept.NextReport(), lastRun, run, failures, Progress?.Crashes);
         Step(LeaseEvent<NodeIdentity>.NewReported(progress));
     }
 
@@ -119,7 +119,7 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
         var progress = new JobProgress(
             number,
             kept.NextReport(),
-            known?.Mark,
+            known?.LastRun,
             known?.Run,
             known?.Failures ?? 0,
             crashes

@@ -19,7 +19,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     public const string TopicName = "swim:leases";
 
     // Thousands of jobs begin within a moment, and each announcement goes to the whole cluster.
-    private const long AnnouncementPause = 100 * TimeSpan.TicksPerMillisecond;
+    private const long AnnouncementInterval = 100 * TimeSpan.TicksPerMillisecond;
 
     private readonly Dictionary<LeaseId, KeptLease> _leases = [];
     private readonly PriorityQueue<KeptLease, AwakeTime> _timers = new(AwakeTime.Order);
@@ -28,7 +28,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     private readonly PollQueue _polls;
     private readonly MemberWitness _witness;
     private readonly FounderInquiries _inquiries;
-    private readonly LeaseMarks _marks;
+    private readonly LeaseReservations _reservations;
     private LeaseMembers _members;
     private (AwakeTime Awake, HolderTime Holder, DateTimeOffset TimeOfDay) _beatAt;
     private AwakeTime _announceAt;
@@ -47,7 +47,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         _beatAt = (Effects.AwakeNow, Effects.HolderNow, Now.TimeOfDay);
         _witness = MemberWitness.Of(Member);
         _inquiries = new FounderInquiries(effects);
-        _marks = new LeaseMarks(effects, _inquiries);
+        _reservations = new LeaseReservations(effects, _inquiries);
         _witness.Changed += () => effects.Post(() => CatchUp(mayHaveNews: true));
         LeaseChecks.CheckPlatform(Member, OperatingSystem.IsWindows());
     }
@@ -89,8 +89,8 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     public override void Tick()
     {
-        TakeDueSteps();
-        _marks.Tick();
+        StepDueLeases();
+        _reservations.Tick();
 
         if (Effects.AwakeNow - _beatAt.Awake >= LeaseState.RenewalPeriod)
         {
@@ -99,7 +99,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
         if (_lists.HasNews && Effects.AwakeNow >= _announceAt)
         {
-            _announceAt = Effects.AwakeNow + AnnouncementPause;
+            _announceAt = Effects.AwakeNow + AnnouncementInterval;
             _lists.Announce();
         }
 
@@ -113,7 +113,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             return;
         }
 
-        TakeDueSteps();
+        StepDueLeases();
 
         if (message.Name != TopicName)
         {
@@ -140,7 +140,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     /// <summary>A lease that has run out must end before a late reply or a witness vote can renew it.</summary>
     public void CatchUp(bool mayHaveNews)
     {
-        TakeDueSteps();
+        StepDueLeases();
 
         if (mayHaveNews && _members.IsOutdated)
         {
@@ -161,7 +161,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     private void Flush()
     {
-        while (_polls.Take() is { } lease)
+        while (_polls.Dequeue() is { } lease)
         {
             Step(lease, Event.Tick);
         }
@@ -180,7 +180,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             lease.Settings.Times,
             lease.Candidates,
             lease.Census,
-            _marks.RowsOf(lease, _members),
+            _reservations.RowsOf(lease, _members),
             _members.Surroundings,
             _polls.MayPoll(lease),
             ImplicitRenewals.LatestOf(lease),
@@ -196,8 +196,8 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         }
 
         Unreleased += (lease.Summary.IsReleased ? 1 : 0) - (outcome.Summary.IsReleased ? 1 : 0);
-        lease.Take(outcome, _members, isNews, Effects.AwakeNow);
-        _marks.Review(lease, _members);
+        lease.Apply(outcome, _members, isNews, Effects.AwakeNow);
+        _reservations.Review(lease, _members);
         _polls.Review(lease);
         ImplicitRenewals.Review(lease, Effects.AwakeNow);
         UpdateContacts(lease, before);
@@ -276,7 +276,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         lease.Promised?.Promises += 1;
     }
 
-    private void TakeDueSteps()
+    private void StepDueLeases()
     {
         while (_timers.TryPeek(out var lease, out var dueAt) && dueAt <= Effects.AwakeNow)
         {

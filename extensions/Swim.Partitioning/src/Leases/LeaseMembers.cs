@@ -37,7 +37,7 @@ internal sealed class LeaseMembers
         Census = new InstanceCensus(member, view, lists);
         _rivals = new RivalRows(_witness, view);
         Rivals = _rivals.Read();
-        StoredMarksVersion = _witness.StoredVersion;
+        StoredReservationsVersion = _witness.StoredVersion;
         var self = Snapshot.Identity;
 
         // R24.2: a strict holder keeps the vote on its list while its witness fails, because no successor could put it back.
@@ -46,7 +46,7 @@ internal sealed class LeaseMembers
         Surroundings = new(
             self,
             _ends.IsStrict,
-            hasJoined: !view.IsJoining,
+            hasJoined: !view.IsSeeking,
             MayBeUnheard,
             isAlone: Snapshot.Members.Count == 0,
             isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
@@ -71,14 +71,14 @@ internal sealed class LeaseMembers
     public RivalRead Rivals { get; }
 
     /// <inheritdoc cref="MemberWitness.StoredVersion"/>
-    public long StoredMarksVersion { get; }
+    public long StoredReservationsVersion { get; }
 
     public bool HasWitnessFailed => _votes.HasFailed;
 
     /// <summary>Whether the witness votes, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
     public bool IsOutdated =>
         _votes != _witness.Votes
-        || StoredMarksVersion != _witness.StoredVersion
+        || StoredReservationsVersion != _witness.StoredVersion
         || !_rivals.Read().IsSameAs(Rivals)
         || _rivals.IsUndecided != Surroundings.IsWitnessUndecided
         || Census.IsOutdated
@@ -94,7 +94,7 @@ internal sealed class LeaseMembers
             Surroundings.Self != earlier.Surroundings.Self
             || Surroundings.HasJoined != earlier.Surroundings.HasJoined
             || _votes != earlier._votes
-            || StoredMarksVersion != earlier.StoredMarksVersion
+            || StoredReservationsVersion != earlier.StoredReservationsVersion
             || !Rivals.IsSameAs(earlier.Rivals)
             || HasOtherFactsThan(earlier._facts)
         )

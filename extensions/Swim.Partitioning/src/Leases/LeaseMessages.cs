@@ -34,14 +34,14 @@ internal sealed record LatestRun(
 /// <summary>R22.6: how far the schedule of a job is done. The report of the latest holder stands, and of its reports the last.</summary>
 /// <param name="Number">The number of the holder that reports it.</param>
 /// <param name="Sequence">Counts its reports.</param>
-/// <param name="Mark">The last run that has succeeded, in the form of the last-run file.</param>
+/// <param name="LastRun">The last run that has succeeded, in the form of the last-run file.</param>
 /// <param name="Run">The latest scheduled run; null if there is none. Earlier releases cannot read a report without it.</param>
 /// <param name="Failures">How many runs in a row have failed, at any member.</param>
 /// <param name="Crashes">The crashes during the work (R22.16); null from a member of an earlier release.</param>
 internal sealed record JobProgress(
     long Number,
     long Sequence,
-    string? Mark,
+    [property: JsonPropertyName("mark")] string? LastRun,
     LatestRun? Run,
     int Failures,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] CrashRecord? Crashes = null

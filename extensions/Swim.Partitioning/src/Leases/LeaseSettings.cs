@@ -33,10 +33,11 @@ internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Ta
     public bool IsOfJob { get; init; } = true;
 
     /// <summary>
-    /// R24.7: its mark at the witness. All groups of keys of one kind of worker share a mark, because 256 marks would fill the filter. The two
+    /// R24.7: its reservation at the witness. All groups of keys of one kind of worker share a reservation, because 256 reservations would fill the filter. The two
     /// parts of the id are hashes already.
     /// </summary>
-    public WitnessMarks Mark => WitnessMarks.Of(IsOfJob ? Id.Family ^ Id.Kind : Id.Family);
+    public WitnessReservations Reservation =>
+        WitnessReservations.Of(IsOfJob ? Id.Family ^ Id.Kind : Id.Family);
 
     public string FilterKey { get; } = FilterText.Of(Filter);
 

@@ -42,7 +42,7 @@ internal sealed class PollQueue(LeaseLinks links)
     }
 
     /// <summary>Returns a lease that has waited and may now poll; null if there is none.</summary>
-    public KeptLease? Take()
+    public KeptLease? Dequeue()
     {
         var queue = _waiting.Count > 0 || !HasRoomForNewcomer ? _waiting : _waitingNewcomers;
 

@@ -26,11 +26,11 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
             from row in read?.Rows.AsEnumerable() ?? []
             where (row.Value.IsRenewed || IsOpen(row.Value)) && MayBeRival(row.Key)
             orderby row.Key.Generation
-            select new RivalRow(row.Key, row.Value.Marks, row.Value.IsRenewed, IsOlder(row.Key));
+            select new RivalRow(row.Key, row.Value.Reservations, row.Value.IsRenewed, IsOlder(row.Key));
         return new RivalRead([.. rows], read?.AfterVersion ?? 0);
     }
 
-    /// <summary>Whether a process renews its row, and may have taken a lease over from one that is older than this member, is known to it, or has marks.</summary>
+    /// <summary>Whether a process renews its row, and may have taken a lease over from one that is older than this member, is known to it, or has reservations.</summary>
     public bool MayBeHeir(NodeIdentity process)
     {
         var rows = witness.Rows;
@@ -50,7 +50,7 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
 
     /// <summary>
     /// A lease passes only between processes that run at the same time, and can pass several times. A process that has restarted at the same
-    /// address has not met its predecessor. A younger process with marks may have begun a lease while this member had no mark (R24.7), and may
+    /// address has not met its predecessor. A younger process with reservations may have begun a lease while this member had no reservation (R24.7), and may
     /// have passed it to a process of an earlier release.
     /// </summary>
     private HashSet<NodeIdentity> FindHeirs(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
@@ -62,7 +62,7 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
         var line = rivals.FindAll(process =>
             IsOlder(process)
             || Snapshot.StandingOf(process) != Standing.Unknown
-            || rows[process].Marks is not null
+            || rows[process].Reservations is not null
         );
         HashSet<NodeIdentity> heirs = [];
 

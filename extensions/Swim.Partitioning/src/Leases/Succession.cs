@@ -19,7 +19,7 @@ internal enum Succession
 internal static class Successions
 {
     /// <summary>How long a new holder waits until the member that it has chosen can take the lease.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(20);
 
@@ -39,9 +39,9 @@ internal static class Successions
 
     /// <summary>The time until a new holder tries again to pass its lease on; null once it has waited long enough.</summary>
     public static TimeSpan? WaitAfter(TimeSpan waited) =>
-        waited < Patience
+        waited < MaxWait
             ? TimeSpan.FromTicks(
-                Math.Min(Math.Max(waited.Ticks, ShortestWait.Ticks), (Patience - waited).Ticks)
+                Math.Min(Math.Max(waited.Ticks, ShortestWait.Ticks), (MaxWait - waited).Ticks)
             )
             : null;
 }

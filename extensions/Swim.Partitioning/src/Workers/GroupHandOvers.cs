@@ -8,10 +8,10 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, GroupBalancer balancer)
 {
-    private const long FirstPause = 5 * TimeSpan.TicksPerMinute;
-    private const long MaxPause = 4 * TimeSpan.TicksPerHour;
-    private const long PauseMemory = TimeSpan.TicksPerDay;
-    private const long LogPause = TimeSpan.TicksPerMinute;
+    private const long FirstBackoff = 5 * TimeSpan.TicksPerMinute;
+    private const long MaxBackoff = 4 * TimeSpan.TicksPerHour;
+    private const long BackoffMemory = TimeSpan.TicksPerDay;
+    private const long LogInterval = TimeSpan.TicksPerMinute;
 
     // A lease has no holder for a moment whenever it moves.
     private const long MaxVacancy = 5 * TimeSpan.TicksPerSecond;
@@ -24,7 +24,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     // The groups from which it stands back until the pause ends.
     private readonly HashSet<KeyGroup> _avoided = [];
     private long _pause;
-    private AwakeTime _pauseEndsAt = AwakeTime.LongAgo;
+    private AwakeTime _backoffEndsAt = AwakeTime.LongAgo;
     private AwakeTime _logAt;
 
     private AwakeTime Now => world.Effects.AwakeNow;
@@ -36,7 +36,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     {
         var history = _histories[group];
         history.VacantSince = group.Lease.IsHeld ? null : history.VacantSince ?? Now;
-        var until = AwakeTime.Min(_pauseEndsAt, history.VacantSince + MaxVacancy ?? AwakeTime.Never);
+        var until = AwakeTime.Min(_backoffEndsAt, history.VacantSince + MaxVacancy ?? AwakeTime.Never);
 
         if (Now >= until || !_avoided.Contains(group) || group.Lease.Status.Number is not null)
         {
@@ -98,13 +98,13 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
 
     private void StandBackFrom(KeyGroup group)
     {
-        if (Now >= _pauseEndsAt)
+        if (Now >= _backoffEndsAt)
         {
             _avoided.Clear();
-            _pause = Now - _pauseEndsAt < PauseMemory ? Math.Min(2 * _pause, MaxPause) : FirstPause;
+            _pause = Now - _backoffEndsAt < BackoffMemory ? Math.Min(2 * _pause, MaxBackoff) : FirstBackoff;
         }
 
-        _pauseEndsAt = Now + _pause;
+        _backoffEndsAt = Now + _pause;
         _avoided.Add(group);
 
         // The member would otherwise be the lightest, and be given one group after the other only to fail them too.
@@ -125,7 +125,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     {
         if (Now >= _logAt)
         {
-            _logAt = Now + LogPause;
+            _logAt = Now + LogInterval;
             WorkerLog.HandsOver(world.Logger, world.Setup.Name, KeyList.TextOf(worker.Key), worker.Failures);
         }
     }

@@ -152,7 +152,7 @@ internal sealed class KeyGroup
         }
 
         return _target is not { } member ? null
-            : Lease.TryMoveTo(member) ? Successions.Patience
+            : Lease.TryMoveTo(member) ? Successions.MaxWait
             : Successions.WaitAfter(waited);
     }
 

@@ -15,7 +15,7 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(2);
 
     // The text of an error can differ each time, for example by the id of a request.
-    private static readonly TimeSpan ReportPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
 
     private CancellationTokenSource? _reading;
     private AwakeTime _changedAt;
@@ -93,9 +93,9 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
     {
         if (failure is null)
         {
-            Take(keys!);
+            OnKeysRead(keys!);
         }
-        else if (!HasFailed || effects.AwakeNow - _reportedAt >= ReportPause.Ticks)
+        else if (!HasFailed || effects.AwakeNow - _reportedAt >= ReportInterval.Ticks)
         {
             Report(failure);
         }
@@ -121,7 +121,7 @@ internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, IL
         }
     }
 
-    private void Take(KeyList keys)
+    private void OnKeysRead(KeyList keys)
     {
         Trouble = keys.Fault is { } fault
             ? $"The keys of the workers {setup.Name} have a fault. {fault}"

@@ -17,7 +17,7 @@ internal sealed class ReaderLease(WorkerWorld world, Lease lease, KeyGroup[] gro
     public bool StandsBack { get; private set; }
 
     // When a database fails or returns, each member notices that with its own next reading, and the one before that may hang.
-    private TimeSpan Patience => KeyReader.TimeLimit + 2 * world.Setup.Options.RefreshInterval;
+    private TimeSpan MaxWait => KeyReader.TimeLimit + 2 * world.Setup.Options.RefreshInterval;
 
     /// <param name="reader">The reader of this member.</param>
     /// <param name="mayWork">Whether nothing else keeps this member from running workers.</param>
@@ -38,7 +38,7 @@ internal sealed class ReaderLease(WorkerWorld world, Lease lease, KeyGroup[] gro
             && reader is { Keys: not null, HasFailed: true }
             && (lease.IsHeld || (StandsBack && groups.Any(group => group.Lease.IsHeld)));
         _behindSince = isBehind ? _behindSince ?? now : null;
-        var dueAt = _behindSince + Patience.Ticks ?? AwakeTime.Never;
+        var dueAt = _behindSince + MaxWait.Ticks ?? AwakeTime.Never;
 
         if (now < dueAt)
         {

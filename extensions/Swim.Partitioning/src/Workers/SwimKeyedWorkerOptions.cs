@@ -117,7 +117,7 @@ public sealed class SwimKeyedWorkerOptions
             );
         }
 
-        RequirePause(RefreshInterval, nameof(RefreshInterval));
+        RequireInterval(RefreshInterval, nameof(RefreshInterval));
         Bounds.Require(
             BalanceDelay == Timeout.InfiniteTimeSpan
                 || (Bounds.IsDuration(BalanceDelay) && BalanceDelay >= TimeSpan.FromSeconds(1)),
@@ -125,7 +125,7 @@ public sealed class SwimKeyedWorkerOptions
             "must be from a second to a day, or Timeout.InfiniteTimeSpan",
             BalanceDelay
         );
-        RequirePause(MaxRestartDelay, nameof(MaxRestartDelay));
+        RequireInterval(MaxRestartDelay, nameof(MaxRestartDelay));
         Bounds.Require(
             HandOverAfterFailures is null or >= 1,
             nameof(HandOverAfterFailures),
@@ -136,7 +136,7 @@ public sealed class SwimKeyedWorkerOptions
         return (SwimKeyedWorkerOptions)MemberwiseClone();
     }
 
-    private static void RequirePause(TimeSpan value, string option) =>
+    private static void RequireInterval(TimeSpan value, string option) =>
         Bounds.Require(
             Bounds.IsDuration(value) && value >= TimeSpan.FromMilliseconds(100),
             option,

@@ -23,7 +23,7 @@ internal sealed class WorkerHints(IMemberContext member, WorkerSetup setup)
         );
         Keep(
             "filter",
-            !view.IsJoining && groups is [{ Lease.Candidates: [] }, ..]
+            !view.IsSeeking && groups is [{ Lease.Candidates: [] }, ..]
                 ? $"The workers {name} run nowhere, because their Filter chooses no member. Give a member the name or the tags that it asks for."
                 : null
         );

@@ -28,7 +28,7 @@ internal sealed class WorkerRunner : LeasedExtension
     {
         var logger = Member.CreateLogger(setup.Logger);
         _world = new WorkerWorld(effects, setup, logger, new WorkerMetrics(Member.Meter, setup.Name));
-        _reader = new KeyReader(effects, setup, logger, TakeKeys);
+        _reader = new KeyReader(effects, setup, logger, AssignKeys);
         _hints = new WorkerHints(Member, setup);
         _shareLog = new ShareLog(_world);
         _report = WorkerReport.Of(setup.Name, _reader, [], trouble: null);
@@ -196,7 +196,7 @@ internal sealed class WorkerRunner : LeasedExtension
         }
     }
 
-    private void TakeKeys()
+    private void AssignKeys()
     {
         foreach (var (index, group) in _groups.Index())
         {

@@ -31,7 +31,7 @@ internal sealed class DefaultKeys(
     /// <param name="readOnlyDirectory">The value of <see cref="ReadOnlySetting"/>.</param>
     /// <param name="isRequested">Whether the application has called <c>ImportDefaultKeysToSwim</c>.</param>
     /// <param name="isDevelopment">Whether the application runs on a developer's machine, where the import needs no warning.</param>
-    public void Take(string? readOnlyDirectory, bool isRequested, bool isDevelopment)
+    public void Import(string? readOnlyDirectory, bool isRequested, bool isDevelopment)
     {
         // A directory of its own may be all that keeps this deployment apart from another one under the same account and name.
         var mayTake = isRequested || store.DirectoryName is null;

@@ -60,7 +60,7 @@ internal sealed class KeyRingParts
     public KeyMirror? Mirror { get; private set; }
 
     /// <summary>Puts the ring in the place of the repository that Data Protection would use otherwise, and connects the two.</summary>
-    public void TakeOver(KeyManagementOptions options)
+    public void ReplaceRepository(KeyManagementOptions options)
     {
         var former = options.XmlRepository == Repository ? null : options.XmlRepository;
         options.XmlRepository = Repository;
@@ -74,7 +74,7 @@ internal sealed class KeyRingParts
         if (former is null)
         {
             var formerName = Names.IsChosen ? null : Names.ContentRoot;
-            new DefaultKeys(Store, formerName, options.XmlEncryptor, _logger).Take(
+            new DefaultKeys(Store, formerName, options.XmlEncryptor, _logger).Import(
                 _readOnlyDirectory,
                 _wantsDefaultKeys,
                 _member.Checks.IsDevelopment

@@ -40,7 +40,7 @@ internal static class KeyRingRegistration
         services
             .AddOptions<KeyManagementOptions>()
             .Configure<KeyRingParts>((options, parts) => options.XmlRepository ??= parts.Repository)
-            .PostConfigure<KeyRingParts>((options, parts) => parts.TakeOver(options));
+            .PostConfigure<KeyRingParts>((options, parts) => parts.ReplaceRepository(options));
 
         if (!SetAside<IKeyRingProvider>(services, ServiceLifetime.Transient))
         {

@@ -32,12 +32,12 @@ internal sealed class PresenceCloser(
         var unanswered = called.Count;
         long closed = CloseHere(user);
         IOException? failure = null;
-        called.ForEach(peer => effects.Call(peer, request, timeout: null, end => Take(peer, end)));
+        called.ForEach(peer => effects.Call(peer, request, timeout: null, end => OnReply(peer, end)));
         EndIfAnswered();
         effects.Member.TestHost?.NoteWait(result.Task, "the disconnection of a user", isBrief: true);
         return result.Task;
 
-        void Take(NodeIdentity peer, CallEnd end)
+        void OnReply(NodeIdentity peer, CallEnd end)
         {
             if (PresenceCodec.Read(end.Reply ?? default) is CloseReply reply)
             {

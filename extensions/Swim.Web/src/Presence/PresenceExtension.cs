@@ -50,7 +50,7 @@ internal sealed class PresenceExtension : Extension
     {
         WakeAfter(TimeSpan.FromTicks(Math.Max(0, _reviewAt - Time)));
 
-        if (Own.HasChanges && !View.IsJoining)
+        if (Own.HasChanges && !View.IsSeeking)
         {
             WakeAfter(BatchTime);
         }
@@ -111,7 +111,7 @@ internal sealed class PresenceExtension : Extension
             Start.Advance();
         }
 
-        if (!View.IsJoining)
+        if (!View.IsSeeking)
         {
             PublishBatches(evenIfEmpty: isPeriodOver);
         }

@@ -53,7 +53,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
         var stalled = TimeSpan.FromTicks(now - _progress!.Value.At);
         var hasCopies = _getsAllBatches && peers.Incomplete == 0;
 
-        if (_unanswered is null && (hasCopies || (stalled >= MaxStallOfCopies && !effects.View.IsJoining)))
+        if (_unanswered is null && (hasCopies || (stalled >= MaxStallOfCopies && !effects.View.IsSeeking)))
         {
             _unanswered = peers.Identities.Count;
 
@@ -69,10 +69,15 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     public void End() => _wait.End();
 
     private void AskForLeavers(NodeIdentity peer, LeaverPlace after) =>
-        effects.Call(peer, PresenceCodec.Write(new LeaverRequest(after)), MaxStall, end => Take(peer, end));
+        effects.Call(
+            peer,
+            PresenceCodec.Write(new LeaverRequest(after)),
+            MaxStall,
+            end => OnReply(peer, end)
+        );
 
     /// <summary>A late page is ignored, because it could bring back a user whose leave the application has seen.</summary>
-    private void Take(NodeIdentity peer, CallEnd end)
+    private void OnReply(NodeIdentity peer, CallEnd end)
     {
         if (!IsReady && PresenceCodec.Read(end.Reply ?? default) is LeaverPage page)
         {

@@ -5,13 +5,13 @@ namespace Swim.Web.RateLimiting;
 /// <summary>The bytes of the rate limiters' messages, which spec/rate-limits.md describes. Reading returns null for anything malformed.</summary>
 internal static class LimitCodec
 {
-    /// <summary>The most reports, takes or counts in one message.</summary>
+    /// <summary>The most reports, acquire requests or counts in one message.</summary>
     public const int MaxItems = 1_024;
 
     private const byte BatchKind = 1;
     private const byte HandoverKind = 2;
 
-    // These are the flags of a take. The first release reads any flag as the first, which only makes it keep a place for the instance.
+    // These are the flags of an acquire request. The first release reads any flag as the first, which only makes it keep a place for the instance.
     private const byte WillRepeat = 1;
     private const byte RefillsEvenly = 2;
     private const byte KeepsOrder = 4;
@@ -19,17 +19,17 @@ internal static class LimitCodec
 
     private const int KeyAndRuleSize = 8 + 16 + 1 + 4 + 8 + 4 + 4;
     private const int UsageSize = KeyAndRuleSize + 4 + 8 + 8;
-    private const int TakeSize = KeyAndRuleSize + 4 + 4 + 1;
+    private const int AcquireSize = KeyAndRuleSize + 4 + 4 + 1;
     private const int AnswerSize = 1 + 4 + 4 + 8;
 
     public static byte[] Write(PermitBatch batch)
     {
         var writer = new FieldWriter(
-            1 + 2 + (batch.Reports.Count * UsageSize) + 2 + (batch.Takes.Count * TakeSize)
+            1 + 2 + (batch.Reports.Count * UsageSize) + 2 + (batch.Acquires.Count * AcquireSize)
         );
         writer.WriteNumber(BatchKind);
         writer.WriteList<ushort, PermitUse>(batch.Reports, WriteUsage);
-        writer.WriteList<ushort, Take>(batch.Takes, WriteTake);
+        writer.WriteList<ushort, AcquireRequest>(batch.Acquires, WriteAcquire);
         return writer.ToArray();
     }
 
@@ -59,7 +59,7 @@ internal static class LimitCodec
         {
             BatchKind => new PermitBatch(
                 ReadList(ref reader, UsageSize, ReadUsage),
-                ReadList(ref reader, TakeSize, ReadTake)
+                ReadList(ref reader, AcquireSize, ReadAcquire)
             ),
             HandoverKind => ReadHandover(ref reader),
             _ => null,
@@ -84,16 +84,16 @@ internal static class LimitCodec
         writer.WriteNumber(usage.Holder);
     }
 
-    private static void WriteTake(ref FieldWriter writer, Take take)
+    private static void WriteAcquire(ref FieldWriter writer, AcquireRequest acquire)
     {
-        WriteKeyAndRule(ref writer, take.Key, take.Rule);
-        writer.WriteNumber(take.Permits);
-        writer.WriteNumber(take.Prefetch);
+        WriteKeyAndRule(ref writer, acquire.Key, acquire.Rule);
+        writer.WriteNumber(acquire.Permits);
+        writer.WriteNumber(acquire.Prefetch);
         var flags =
-            (take.WillRepeat ? WillRepeat : 0)
-            | (take.Rule.RefillsEvenly ? RefillsEvenly : 0)
-            | (take.KeepsOrder ? KeepsOrder : 0)
-            | (take.HasMore ? HasMore : 0);
+            (acquire.WillRepeat ? WillRepeat : 0)
+            | (acquire.Rule.RefillsEvenly ? RefillsEvenly : 0)
+            | (acquire.KeepsOrder ? KeepsOrder : 0)
+            | (acquire.HasMore ? HasMore : 0);
         writer.WriteNumber((byte)flags);
     }
 
@@ -142,7 +142,7 @@ internal static class LimitCodec
             reader.ReadNumber<ulong>()
         );
 
-    private static Take ReadTake(ref FieldReader reader)
+    private static AcquireRequest ReadAcquire(ref FieldReader reader)
     {
         var key = ReadKey(ref reader);
         var rule = ReadRule(ref reader);
@@ -151,7 +151,7 @@ internal static class LimitCodec
         var flags = reader.ReadNumber<byte>();
         reader.Require(permits <= rule.Limit);
         rule = rule with { RefillsEvenly = (flags & RefillsEvenly) != 0 };
-        return new Take(key, rule, permits, prefetch, (flags & WillRepeat) != 0)
+        return new AcquireRequest(key, rule, permits, prefetch, (flags & WillRepeat) != 0)
         {
             KeepsOrder = (flags & KeepsOrder) != 0,
             HasMore = (flags & HasMore) != 0,

@@ -5,9 +5,15 @@ namespace Swim.Web.RateLimiting;
 /// <param name="Permits">They are granted together or not at all. Zero only asks whether a permit is free.</param>
 /// <param name="Prefetch">The permits that the instance would like to have beyond these, for its next requests.</param>
 /// <param name="WillRepeat">Whether a refused request waits in a queue, so that the owner should keep its place.</param>
-internal readonly record struct Take(LimitKey Key, LimitRule Rule, int Permits, int Prefetch, bool WillRepeat)
+internal readonly record struct AcquireRequest(
+    LimitKey Key,
+    LimitRule Rule,
+    int Permits,
+    int Prefetch,
+    bool WillRepeat
+)
 {
-    /// <summary>R27.7: whether its refusal also refuses the later takes of its key in the same call, because these must wait behind it.</summary>
+    /// <summary>R27.7: whether its refusal also refuses the later acquire requests of its key in the same call, because these must wait behind it.</summary>
     public bool KeepsOrder { get; init; }
 
     /// <summary>R27.7: whether further requests wait in the instance's queue, so that the owner should keep its share after a grant.</summary>
@@ -21,7 +27,7 @@ internal readonly record struct Take(LimitKey Key, LimitRule Rule, int Permits, 
 /// <param name="Holder">The id of the instance that must release them; zero unless the rule limits concurrency.</param>
 internal readonly record struct PermitUse(LimitKey Key, LimitRule Rule, int Permits, long Age, ulong Holder);
 
-/// <summary>What an instance says to a <see cref="Take"/>.</summary>
+/// <summary>What an instance says to a <see cref="AcquireRequest"/>.</summary>
 internal enum Verdict : byte
 {
     Granted = 1,
@@ -51,8 +57,8 @@ internal enum LimitRole : byte
 /// <summary>A message between the rate limiters of two instances.</summary>
 internal abstract record LimitMessage;
 
-/// <summary>A call to an owner, which counts the reports first. Its reply has an answer for each take.</summary>
-internal sealed record PermitBatch(IReadOnlyList<PermitUse> Reports, IReadOnlyList<Take> Takes)
+/// <summary>A call to an owner, which counts the reports first. Its reply has an answer for each acquire request.</summary>
+internal sealed record PermitBatch(IReadOnlyList<PermitUse> Reports, IReadOnlyList<AcquireRequest> Acquires)
     : LimitMessage;
 
 /// <summary>One part of what an instance tells another when a role has changed.</summary>

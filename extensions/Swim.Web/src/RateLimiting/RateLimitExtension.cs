@@ -60,7 +60,7 @@ internal sealed class RateLimitExtension : Extension
     public override bool HasUnfinishedWork =>
         _handover.IsStillAsked || _handover.AwaitsHeir || Client.AwaitsLastAnswers;
 
-    public override TimeSpan? FinishTime => TimeSpan.FromTicks(CountHandover.Patience);
+    public override TimeSpan? FinishTime => TimeSpan.FromTicks(CountHandover.MaxWait);
 
     public static ExtensionDriver<RateLimitExtension> Attach(
         IMemberContext member,
@@ -274,7 +274,7 @@ internal sealed class RateLimitExtension : Extension
             );
             var batch = (PermitBatch)LimitCodec.Read(written)!;
             counts.Add(batch.Reports[0], now: 0);
-            LimitCodec.ReadAnswers(LimitCodec.Write([counts.Decide(batch.Takes[0], asker: 0, now: 0)]));
+            LimitCodec.ReadAnswers(LimitCodec.Write([counts.Decide(batch.Acquires[0], asker: 0, now: 0)]));
         }
     }
 
@@ -295,25 +295,25 @@ internal sealed class RateLimitExtension : Extension
     private Answer[] Decide(PermitBatch batch, ulong asker)
     {
         _handover.Add(batch.Reports.Select(report => report with { Holder = asker }));
-        var answers = new Answer[batch.Takes.Count];
+        var answers = new Answer[batch.Acquires.Count];
         Dictionary<LimitKey, Answer>? blocking = null;
 
         for (var i = 0; i < answers.Length; i++)
         {
-            var take = batch.Takes[i];
+            var acquire = batch.Acquires[i];
 
-            if (take.Permits > 0 && blocking?.TryGetValue(take.Key, out answers[i]) == true)
+            if (acquire.Permits > 0 && blocking?.TryGetValue(acquire.Key, out answers[i]) == true)
             {
                 continue;
             }
 
-            answers[i] = _roster.Counts(take.Key)
-                ? _counts.Decide(take, asker, Now.Ticks)
+            answers[i] = _roster.Counts(acquire.Key)
+                ? _counts.Decide(acquire, asker, Now.Ticks)
                 : new Answer(Verdict.NotOwner, 0, 0, 0);
 
-            if (take.KeepsOrder && answers[i].Verdict == Verdict.Refused)
+            if (acquire.KeepsOrder && answers[i].Verdict == Verdict.Refused)
             {
-                (blocking ??= [])[take.Key] = answers[i];
+                (blocking ??= [])[acquire.Key] = answers[i];
             }
         }
 

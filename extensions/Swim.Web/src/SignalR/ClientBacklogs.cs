@@ -126,7 +126,7 @@ internal sealed class ClientBacklogs(
             // While senders wait, the watch keeps the marks up to date.
             if (_room is null)
             {
-                MarkStalls();
+                FindStalls();
             }
 
             if (!IsCrowded || message.Holders == 0)
@@ -195,12 +195,12 @@ internal sealed class ClientBacklogs(
 
             lock (_lock)
             {
-                MarkStalls();
+                FindStalls();
             }
         }
     }
 
-    private void MarkStalls()
+    private void FindStalls()
     {
         var now = clock.GetTimestamp();
         var delaysOthers = _servesOtherInstances || Volatile.Read(ref _clients) > _lagging.Count;

@@ -90,7 +90,7 @@ internal sealed class HubExtension : Extension
 
     private void AdvanceStart()
     {
-        if (!Start.IsOver && !View.IsJoining && !View.HasChannels)
+        if (!Start.IsOver && !View.IsSeeking && !View.HasChannels)
         {
             _telemetry.Failed(MessageErrors.NoPort());
             Start.Abandon();

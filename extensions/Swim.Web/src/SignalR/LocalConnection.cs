@@ -97,7 +97,7 @@ internal sealed class LocalConnection(
 
             while (_backlog is { Count: > 0 })
             {
-                Pool.Complete(TakeOldest().Written);
+                Pool.Complete(DequeueOldest().Written);
             }
         }
     }
@@ -152,7 +152,7 @@ internal sealed class LocalConnection(
         {
             if (_backlog!.Count > 0)
             {
-                return TakeOldest();
+                return DequeueOldest();
             }
 
             _backlog = null;
@@ -160,7 +160,7 @@ internal sealed class LocalConnection(
         }
     }
 
-    private (SerializedHubMessage Message, TaskCompletionSource? Written) TakeOldest()
+    private (SerializedHubMessage Message, TaskCompletionSource? Written) DequeueOldest()
     {
         var entry = _backlog!.Dequeue();
         _backlogBytes -= entry.Bytes;

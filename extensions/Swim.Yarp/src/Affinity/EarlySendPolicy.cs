@@ -15,7 +15,7 @@ internal sealed class EarlySendPolicy : MatcherPolicy, IEndpointSelectorPolicy
     // ASP.NET Core has no event for the first poll, so the message is offered again, for five seconds.
     private const int MaxAttempts = 250;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(20);
 
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _replacements = [];
 
@@ -55,7 +55,7 @@ internal sealed class EarlySendPolicy : MatcherPolicy, IEndpointSelectorPolicy
 
         for (var attempt = 1; attempt < MaxAttempts && IsTooEarly(context.Response); attempt++)
         {
-            await Task.Delay(Pause, context.RequestAborted).ConfigureAwait(false);
+            await Task.Delay(Delay, context.RequestAborted).ConfigureAwait(false);
             context.Response.StatusCode = StatusCodes.Status200OK;
             await hub(context).ConfigureAwait(false);
         }

@@ -26,8 +26,8 @@ internal sealed class InstanceAffinity(
     IHostApplicationLifetime lifetime
 )
 {
-    private const string ConnectionMark = "swim.";
-    private const string QueryMark = $"id={ConnectionMark}";
+    private const string IdPrefix = "swim.";
+    private const string QueryPrefix = $"id={IdPrefix}";
     private const string CircuitCookie = "swim-circuit";
     private const string SessionSuffix = ".swim-instance";
 
@@ -48,7 +48,7 @@ internal sealed class InstanceAffinity(
             : null;
 
     /// <summary>What this instance puts before the token of a connection.</summary>
-    public string ConnectionPrefix => $"{ConnectionMark}{own.Text}.";
+    public string ConnectionPrefix => $"{IdPrefix}{own.Text}.";
 
     private bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
 
@@ -171,12 +171,12 @@ internal sealed class InstanceAffinity(
     private static string? ConnectionTokenIn(HttpRequest request, out int prefixAt)
     {
         var query = request.QueryString.Value ?? "";
-        var at = query.StartsWith($"?{QueryMark}", StringComparison.Ordinal)
+        var at = query.StartsWith($"?{QueryPrefix}", StringComparison.Ordinal)
             ? 0
-            : query.IndexOf($"&{QueryMark}", StringComparison.Ordinal);
-        var start = at + 1 + QueryMark.Length;
+            : query.IndexOf($"&{QueryPrefix}", StringComparison.Ordinal);
+        var start = at + 1 + QueryPrefix.Length;
         var end = start + InstanceToken.Length;
-        prefixAt = start - ConnectionMark.Length;
+        prefixAt = start - IdPrefix.Length;
         return
             at >= 0
             && end < query.Length
@@ -188,14 +188,14 @@ internal sealed class InstanceAffinity(
 
     private static string? RefreshTokenIn(HttpRequest request)
     {
-        var end = ConnectionMark.Length + InstanceToken.Length;
+        var end = IdPrefix.Length + InstanceToken.Length;
         return
             request.Headers[RefreshHeader] is [{ } value]
-            && value.StartsWith(ConnectionMark, StringComparison.Ordinal)
+            && value.StartsWith(IdPrefix, StringComparison.Ordinal)
             && end < value.Length
             && value[end] == '.'
-            && InstanceToken.IsValid(value.AsSpan(ConnectionMark.Length..end))
-            ? value[ConnectionMark.Length..end]
+            && InstanceToken.IsValid(value.AsSpan(IdPrefix.Length..end))
+            ? value[IdPrefix.Length..end]
             : null;
     }
 

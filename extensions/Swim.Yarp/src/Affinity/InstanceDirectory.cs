@@ -56,7 +56,7 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
                 return member;
             }
 
-            var remaining = (Member.View.IsJoining ? JoinTime : GossipTime) - clock.GetElapsedTime(startedAt);
+            var remaining = (Member.View.IsSeeking ? JoinTime : GossipTime) - clock.GetElapsedTime(startedAt);
 
             if (remaining <= TimeSpan.Zero || aborted.IsCancellationRequested)
             {

@@ -75,7 +75,7 @@ internal sealed class ArrivalFilter(
     {
         try
         {
-            var connection = ClientConnection.Take(context.Request, hop, signer);
+            var connection = ClientConnection.Extract(context.Request, hop, signer);
             await Substitute.ApplyAsync(context, hop, connection).ConfigureAwait(false);
             context.Features.Set(connection);
             return true;

@@ -60,7 +60,7 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
         ForwardedTransport.Install(context);
         var features = new ForwardedFeatures(
             context.Features,
-            context.Features.Get<ClientConnection>()?.Marks,
+            context.Features.Get<ClientConnection>()?.Carried,
             telemetry
         );
 

@@ -11,11 +11,11 @@ namespace Swim.Yarp;
 /// is the connection from the first instance. This collection returns a copy of the client's feature instead, or nothing.
 /// </summary>
 /// <param name="server">The server's collection, which enumerates only the features of the request itself.</param>
-/// <param name="marks">The features that the application has set on the client's connection; null if the first instance does not tell them.</param>
+/// <param name="carried">The features that the application has set on the client's connection; null if the first instance does not tell them.</param>
 /// <param name="telemetry">Is told of each feature that the application asks for in vain.</param>
 internal sealed class ForwardedFeatures(
     IFeatureCollection server,
-    Dictionary<string, ConnectionMark?>? marks,
+    Dictionary<string, CarriedFeature?>? carried,
     ForwardingTelemetry telemetry
 ) : IFeatureCollection
 {
@@ -46,7 +46,7 @@ internal sealed class ForwardedFeatures(
 
     public object? this[Type key]
     {
-        get => IsVisible(key) ? server[key] : FindMark(key);
+        get => IsVisible(key) ? server[key] : FindCarried(key);
         set
         {
             server[key] = value;
@@ -76,11 +76,11 @@ internal sealed class ForwardedFeatures(
         }
     }
 
-    private object? FindMark(Type key)
+    private object? FindCarried(Type key)
     {
         var own = server[key];
 
-        if (!ConnectionMarks.IsOfApplication(key))
+        if (!CarriedFeatures.IsOfApplication(key))
         {
             if (own is not null)
             {
@@ -90,20 +90,20 @@ internal sealed class ForwardedFeatures(
             return null;
         }
 
-        // An earlier release tells no marks. Hiding them all would let in the clients that a listener's mark keeps out.
-        if (marks is null)
+        // An earlier release sends no features. Hiding them all would let in the clients that a listener's feature keeps out.
+        if (carried is null)
         {
             return own;
         }
 
-        if (!marks.TryGetValue($"{key}", out var mark))
+        if (!carried.TryGetValue($"{key}", out var content))
         {
             return null;
         }
 
-        // The absence of a mark can grant a right, so a request whose mark is lost must fail.
+        // The absence of a feature can grant a right, so a request whose feature is lost must fail.
         this[key] =
-            (mark is null ? null : ConnectionMarks.Copy(key, mark, own))
+            (content is null ? null : CarriedFeatures.Copy(key, content, own))
             ?? throw new InvalidOperationException(
                 $"The feature {key} of the client's connection cannot be copied to a forwarded request. Give it only fields with simple values, or store such values in the connection's Items."
             );

@@ -104,7 +104,7 @@ internal sealed class OwnerGate(
 
             if (
                 !await waits
-                    .TryWaitAsync(context, destination.Patience, Obstacle.NoOwner, map)
+                    .TryWaitAsync(context, destination.Retries, Obstacle.NoOwner, map)
                     .ConfigureAwait(false)
             )
             {

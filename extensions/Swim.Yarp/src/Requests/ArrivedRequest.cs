@@ -86,7 +86,7 @@ internal sealed class ArrivedRequest(HttpContext context)
             ConnectionItems.Describe(context.Features.Get<IConnectionItemsFeature>())
         )
         {
-            Marks = ConnectionMarks.Describe(context),
+            Carried = CarriedFeatures.Describe(context),
         };
 
     /// <summary>Undoes what middleware has changed of the parts that YARP reads.</summary>

@@ -7,7 +7,7 @@ namespace Swim.Yarp;
 internal abstract record Destination
 {
     /// <summary>How long the request has waited so far.</summary>
-    public Patience Patience { get; init; } = new();
+    public RetryState Retries { get; init; } = new();
 
     /// <summary>Whether the request is the poll, the event stream or the WebSocket of a hub's client.</summary>
     public bool IsOfHub { get; init; }
@@ -32,11 +32,11 @@ internal abstract record Destination
 }
 
 /// <summary>What one request has spent of its <see cref="OwnerForwardingOptions.RetryTimeout"/>.</summary>
-internal sealed class Patience
+internal sealed class RetryState
 {
     /// <summary>When its first attempt began; null before that.</summary>
     public long? StartedAt { get; set; }
 
     /// <summary>How often it has waited.</summary>
-    public int Pauses { get; set; }
+    public int Backoffs { get; set; }
 }

@@ -30,7 +30,7 @@ internal sealed class Diversion(HttpContext context, RequestDelegate pipeline)
     public async Task RunAsync()
     {
         context.Features.Set(this);
-        context.Features.Set(new RequestMarks());
+        context.Features.Set(new RequestFlags());
         _gate.Install();
         Request.Body?.Install();
         await pipeline(context).ConfigureAwait(false);

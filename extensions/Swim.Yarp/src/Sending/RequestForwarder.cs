@@ -93,7 +93,7 @@ internal sealed class RequestForwarder(
             return true;
         }
 
-        var patience = destination.Patience;
+        var patience = destination.Retries;
         var wasCorrected = false;
         waits.Begin(patience);
         ResetResponse(context);
@@ -172,7 +172,7 @@ internal sealed class RequestForwarder(
         {
             (_, { Key: { } key }) when ForwardingCluster.Of(services).HasOwners => new Destination.Owner(key)
             {
-                Patience = destination.Patience,
+                Retries = destination.Retries,
             },
             (Destination.Home home, { IsOtherApplication: true }) => home with { Instance = Self },
             _ => destination,

@@ -15,8 +15,8 @@ internal sealed class RetryWaits(
 {
     private const int MaxWaitingRequests = 10_000;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(25);
-    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
 
     private readonly ITestHost? _testHost = services
         .GetMemberContext(ForwardingCluster.Of(services).Name)
@@ -24,38 +24,43 @@ internal sealed class RetryWaits(
     private int _waiting;
 
     /// <summary>Notes the time of a request's first attempt.</summary>
-    public long Begin(Patience patience) => patience.StartedAt ??= clock.GetTimestamp();
+    public long Begin(RetryState retries) => retries.StartedAt ??= clock.GetTimestamp();
 
     /// <summary>Waits for a pause, or until the owners change. Returns false if it has answered the request with 503 instead.</summary>
-    /// <param name="patience">What it has waited so far.</param>
+    /// <param name="retries">What it has waited so far.</param>
     /// <param name="obstacle">Why its last attempt has failed.</param>
     /// <param name="map">The owners at that attempt; null if they do not matter.</param>
     public async Task<bool> TryWaitAsync(
         HttpContext context,
-        Patience patience,
+        RetryState retries,
         Obstacle obstacle,
         OwnershipMap? map
     )
     {
-        var remaining = options.Value.RetryTimeout - clock.GetElapsedTime(Begin(patience));
+        var remaining = options.Value.RetryTimeout - clock.GetElapsedTime(Begin(retries));
 
         if (remaining <= TimeSpan.Zero || _waiting >= MaxWaitingRequests)
         {
-            await GiveUpAsync(context, patience, obstacle).ConfigureAwait(false);
+            await GiveUpAsync(context, retries, obstacle).ConfigureAwait(false);
             return false;
         }
 
         telemetry.Retrying(context, obstacle);
-        TimeSpan[] bounds = [FirstPause * Math.Pow(2, Math.Min(patience.Pauses++, 10)), MaxPause, remaining];
+        TimeSpan[] bounds =
+        [
+            FirstBackoff * Math.Pow(2, Math.Min(retries.Backoffs++, 10)),
+            MaxBackoff,
+            remaining,
+        ];
         var pause = WaitForChangeAsync(map, bounds.Min(), context.RequestAborted);
         _testHost?.NoteWait(pause, "a request that is to be forwarded", isBrief: true);
         await pause.ConfigureAwait(false);
         return true;
     }
 
-    public Task GiveUpAsync(HttpContext context, Patience patience, Obstacle obstacle)
+    public Task GiveUpAsync(HttpContext context, RetryState retries, Obstacle obstacle)
     {
-        telemetry.GaveUp(context, obstacle, clock.GetElapsedTime(Begin(patience)));
+        telemetry.GaveUp(context, obstacle, clock.GetElapsedTime(Begin(retries)));
         return OwnAnswer.Unavailable.WriteAsync(context);
     }
 

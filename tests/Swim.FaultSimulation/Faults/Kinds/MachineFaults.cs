@@ -127,7 +127,7 @@ internal static class MachineFaults
             fault.Cluster.LookupSeconds = seconds;
         });
 
-        if (fault.Fleet.Running.Exists(one => one.Context.View.IsJoining))
+        if (fault.Fleet.Running.Exists(one => one.Context.View.IsSeeking))
         {
             Isolate();
         }

@@ -15,7 +15,7 @@ public sealed class DriverTests
         seed.HasRoute = false;
         var one = Start(seed);
         _cluster.Run(10);
-        Assert.Equal(MemberPhase.Joining, Of(one).Told.Phase);
+        Assert.Equal(MemberPhase.Seeking, Of(one).Told.Phase);
         Assert.True(Of(one).Told.Reach.HasFlag(Reach.MayBeCutOff));
 
         seed.HasRoute = true;

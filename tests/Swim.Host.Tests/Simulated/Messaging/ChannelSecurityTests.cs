@@ -312,7 +312,7 @@ internal sealed class RawChannel : IChannelSocket
     public void Flush() =>
         _target.Post(messenger =>
         {
-            while (!messenger.Writer.TakeOutput(Connection).Seal().IsEmpty) { }
+            while (!messenger.Writer.DequeueOutput(Connection).Seal().IsEmpty) { }
         });
 
     public void Close() => IsClosed = true;

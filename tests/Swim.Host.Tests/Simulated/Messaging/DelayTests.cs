@@ -88,7 +88,7 @@ public sealed class DelayTests : ChannelTest
         Send(now: 0);
         Assert.Equal(130 * Millisecond, window.DueAt);
         window.TimedOut(130 * Millisecond);
-        window.TakeNext();
+        window.DequeueDue();
         window.Acknowledge(1, 200 * Millisecond);
         Assert.Equal(0, window.Timeouts);
 
@@ -102,7 +102,7 @@ public sealed class DelayTests : ChannelTest
         void Send(long now)
         {
             window.Add([1], now * Millisecond);
-            window.TakeNext();
+            window.DequeueDue();
         }
     }
 

@@ -94,7 +94,7 @@ public sealed class JoinWithoutStreamTests
         );
         var mixed = Split(room: 600).Take(1).Concat(Split(room: 300));
 
-        machine.Do(() => mixed.ToList().ForEach(one => pieces.Take(machine.Identity, one.Items[0])));
+        machine.Do(() => mixed.ToList().ForEach(one => pieces.Store(machine.Identity, one.Items[0])));
 
         Assert.Equal(item.Content.ToArray(), ValueAt(machine, "key"));
 

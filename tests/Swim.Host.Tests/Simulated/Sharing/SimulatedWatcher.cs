@@ -29,7 +29,7 @@ internal sealed class SimulatedWatcher
         {
             if (!_news.MoveNext())
             {
-                _news = _watch.TakeNext(_reader).GetEnumerator();
+                _news = _watch.ReadNext(_reader).GetEnumerator();
             }
             else if (_news.Current is { HasValue: true } value)
             {

@@ -178,8 +178,8 @@ public sealed class VainWaitTests
     /// <summary>Hides each blank from the handovers of a member, which then answers as release 0.1.0-alpha.0.1369 does.</summary>
     private sealed class WithoutBlanks(IPacketTap<NodeIdentity> handovers) : IPacketTap<NodeIdentity>
     {
-        public bool TakesReceived(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime) =>
-            handovers.TakesReceived(
+        public bool TryIntercept(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime) =>
+            handovers.TryIntercept(
                 packet.Items is [var note, var blank] && ItemPieces.IsBlank(blank)
                     ? new(
                         packet.Header,
@@ -193,12 +193,14 @@ public sealed class VainWaitTests
                 runtime
             );
 
-        public void Gossips(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
-            handovers.Gossips(destination, items);
+        public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
+            handovers.OnGossip(destination, items);
 
-        public void HearsDigest(NodeIdentity sender, ulong digest) => handovers.HearsDigest(sender, digest);
+        public void OnDigest(NodeIdentity sender, ulong digest) => handovers.OnDigest(sender, digest);
 
-        public bool TakesRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
-            handovers.TakesRequest(destination, notices);
+        public bool TryDeferRequest(
+            NodeIdentity destination,
+            ArraySegment<SharedItem<NodeIdentity>> notices
+        ) => handovers.TryDeferRequest(destination, notices);
     }
 }

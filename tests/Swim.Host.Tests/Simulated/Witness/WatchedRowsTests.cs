@@ -41,7 +41,7 @@ public sealed class WatchedRowsTests
         foreach (var number in renewals)
         {
             var now = TicksOf(++_second);
-            _rows.Take([new(Other, number, 0, null)], now, now);
+            _rows.OnRead([new(Other, number, 0, null)], now, now);
         }
 
         return _rows.Conclusions![Other];

@@ -11,11 +11,11 @@ public sealed class JobKeyBytesTests
         );
 
     [Fact]
-    public void R24_7_A_job_is_marked_by_both_parts_of_its_id_and_a_group_of_keys_by_the_first()
+    public void R24_7_A_job_is_reserved_by_both_parts_of_its_id_and_a_group_of_keys_by_the_first()
     {
         var job = new LeaseSettings(new(Family: 0xff00, Kind: 0x0ff0), new MemberFilter(), null, default!);
 
-        Assert.Equal(WitnessMarks.Of(0xf0f0), job.Mark);
-        Assert.Equal(WitnessMarks.Of(0xff00), (job with { IsOfJob = false }).Mark);
+        Assert.Equal(WitnessReservations.Of(0xf0f0), job.Reservation);
+        Assert.Equal(WitnessReservations.Of(0xff00), (job with { IsOfJob = false }).Reservation);
     }
 }

@@ -17,9 +17,9 @@ internal static class JobsOfMachines
             set => machine.ApplicationFiles["last run"] = value;
         }
 
-        public ScheduleMark? ScheduleInFile
+        public AppliedSchedule? ScheduleInFile
         {
-            get => (ScheduleMark?)machine.ApplicationFiles.GetValueOrDefault("schedule");
+            get => (AppliedSchedule?)machine.ApplicationFiles.GetValueOrDefault("schedule");
             set => machine.ApplicationFiles["schedule"] = value;
         }
     }

@@ -142,11 +142,11 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
 
         SavedRun ILastRunFile.Load() => new(_machine.LastRunFile, _machine.ScheduleInFile);
 
-        bool ILastRunFile.TrySave(RunMark mark, ScheduleMark? schedule)
+        bool ILastRunFile.TrySave(RunMark lastRun, AppliedSchedule? schedule)
         {
             if (_process.CanWriteFiles)
             {
-                _machine.LastRunFile = mark;
+                _machine.LastRunFile = lastRun;
                 _machine.ScheduleInFile = schedule;
             }
 

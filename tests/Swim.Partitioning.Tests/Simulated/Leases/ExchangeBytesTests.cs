@@ -54,7 +54,7 @@ public sealed class ExchangeBytesTests
             new JobProgress(
                 Number: 300,
                 Sequence: 4,
-                Mark: "ran 2026-01-01T00:00:00.0000000Z",
+                LastRun: "ran 2026-01-01T00:00:00.0000000Z",
                 new(First, NewYear, NewYear.AddSeconds(1.5), Attempt: 2, IsCatchUp: false, IsOpen: true),
                 Failures: 5
             )

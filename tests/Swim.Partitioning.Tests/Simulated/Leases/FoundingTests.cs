@@ -232,11 +232,11 @@ public sealed class FoundingTests : LeasedCluster
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void R24_3_A_request_for_a_run_waits_until_the_witness_has_been_read(bool hasMarks)
+    public void R24_3_A_request_for_a_run_waits_until_the_witness_has_been_read(bool hasReservations)
     {
         Cluster.Database = new VirtualDatabase(Cluster);
         var old = Form(1)[0];
-        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : [old]);
+        Cluster.Database.WithoutReservations.UnionWith(hasReservations ? [] : [old]);
         Cluster.Run(2);
         var late = StartApart(Defaults, old);
         late.Process.Job!.Ask(runs: false);
@@ -246,17 +246,19 @@ public sealed class FoundingTests : LeasedCluster
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void R24_3_A_new_instance_waits_for_a_younger_one_that_has_succeeded_the_holder(bool hasMarks)
+    public void R24_3_A_new_instance_waits_for_a_younger_one_that_has_succeeded_the_holder(
+        bool hasReservations
+    )
     {
         Cluster.Database = new VirtualDatabase(Cluster);
         var old = Form(1)[0];
-        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : [old]);
+        Cluster.Database.WithoutReservations.UnionWith(hasReservations ? [] : [old]);
         var apart = StartApart(Defaults, old);
         Cluster.Run(20);
         Cluster.Network.Heal();
         Cluster.Split(apart);
         var heir = Cluster.Add(Defaults, old);
-        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : [heir]);
+        Cluster.Database.WithoutReservations.UnionWith(hasReservations ? [] : [heir]);
         heir.Job = Job;
         heir.Start();
         Cluster.Run(5);
@@ -269,11 +271,11 @@ public sealed class FoundingTests : LeasedCluster
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void R24_3_A_process_that_has_left_is_no_rival_after_a_restart_at_its_address(bool hasMarks)
+    public void R24_3_A_process_that_has_left_is_no_rival_after_a_restart_at_its_address(bool hasReservations)
     {
         Cluster.Database = new VirtualDatabase(Cluster);
         var all = Cluster.Form(2);
-        Cluster.Database.WithoutMarks.UnionWith(hasMarks ? [] : all);
+        Cluster.Database.WithoutReservations.UnionWith(hasReservations ? [] : all);
         Cluster.Run(20);
         MemberWitness.Of(all[1].Process.Context).Watch();
         Cluster.Run(3);

@@ -62,10 +62,12 @@ public sealed class WitnessEndTests : LeasedCluster
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public void R24_6_A_late_renewal_confirms_no_signs_that_earlier_renewals_have_refuted(bool hasMarks)
+    public void R24_6_A_late_renewal_confirms_no_signs_that_earlier_renewals_have_refuted(
+        bool hasReservations
+    )
     {
         var holder = Form(2)[0];
-        _database.WithoutMarks.UnionWith(hasMarks ? [] : [holder]);
+        _database.WithoutReservations.UnionWith(hasReservations ? [] : [holder]);
         Cluster.CutOff(holder, ReusedAddress);
         Cluster.Run(130);
         DelayRenewals(holder, seconds: 4);

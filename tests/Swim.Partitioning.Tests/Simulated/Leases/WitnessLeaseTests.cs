@@ -73,11 +73,11 @@ public sealed class WitnessLeaseTests : LeasedCluster
     public void R24_3_A_process_that_restarts_behind_a_partition_does_not_continue_alone(
         int restarted,
         int runs,
-        bool hasMarks
+        bool hasReservations
     )
     {
         var all = Form(2);
-        _database.WithoutMarks.UnionWith(hasMarks ? [] : [all[restarted]]);
+        _database.WithoutReservations.UnionWith(hasReservations ? [] : [all[restarted]]);
         Cluster.Split(all[0]);
         Cluster.Run(30);
         all[restarted].Options = Defaults with { Seeds = [all[1 - restarted].Seed] };
@@ -88,7 +88,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         Assert.Equal([all[1 - restarted]], Job.Holders);
     }
 
-    /// <summary>The new processes have no marks, and the last has never run beside one that the waiting voter knows.</summary>
+    /// <summary>The new processes have no reservations, and the last has never run beside one that the waiting voter knows.</summary>
     [Fact]
     public void R24_3_A_voter_waits_although_the_lease_has_passed_twice_behind_a_partition()
     {
@@ -101,7 +101,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         {
             var added = Cluster.Add(null, holder);
             added.Job = Job;
-            _database.WithoutMarks.Add(added);
+            _database.WithoutReservations.Add(added);
             added.Start();
             Cluster.Run(10);
             holder.Process.Stop();
@@ -144,14 +144,14 @@ public sealed class WitnessLeaseTests : LeasedCluster
         UntilRun(2, 130);
     }
 
-    /// <summary>The founder sees no marks, as one of an earlier release does. The marks alone would show that the process is no rival.</summary>
+    /// <summary>The founder sees no reservations, as one of an earlier release does. The reservations alone would show that the process is no rival.</summary>
     [Theory]
     [InlineData(0.001)]
     [InlineData(3)]
     public void R24_1_A_process_that_has_left_before_it_joined_is_no_rival(double leavesAfter)
     {
         var bystander = Cluster.Start(seeds: Cluster.Add());
-        Cluster.Database!.WithoutMarks.Add(bystander);
+        Cluster.Database!.WithoutReservations.Add(bystander);
         Cluster.Split(bystander);
         Cluster.Run(leavesAfter);
         bystander.Process.Leave();
@@ -166,10 +166,10 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_1_A_process_without_marks_that_has_acted_alone_stays_a_rival_after_its_leave()
+    public void R24_1_A_process_without_reservations_that_has_acted_alone_stays_a_rival_after_its_leave()
     {
         var former = Form(1)[0];
-        _database.WithoutMarks.Add(former);
+        _database.WithoutReservations.Add(former);
         former.Process.Leave();
         var founder = Cluster.Add();
         founder.Job = Job;

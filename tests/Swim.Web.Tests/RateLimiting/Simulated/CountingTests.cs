@@ -50,12 +50,12 @@ public sealed class CountingTests : LimitedCluster
     {
         var rule = LimitRule.OfBucket(2, Second, 1);
         var count = PermitCount.Create(VirtualLimits.KeyOf(rule, "key"), rule);
-        var take = new Take(count.Key, rule, 1, 0, WillRepeat: false);
-        count.Decide(take, asker: 0, now: 10 * Second.Ticks);
+        var acquire = new AcquireRequest(count.Key, rule, 1, 0, WillRepeat: false);
+        count.Decide(acquire, asker: 0, now: 10 * Second.Ticks);
 
         Assert.Equal(1, count.UsedAt(8 * Second.Ticks));
-        Assert.Equal(Verdict.Granted, count.Decide(take, asker: 0, now: 8 * Second.Ticks).Verdict);
-        Assert.Equal(Second.Ticks, count.Decide(take, asker: 0, now: 8 * Second.Ticks).Wait);
+        Assert.Equal(Verdict.Granted, count.Decide(acquire, asker: 0, now: 8 * Second.Ticks).Verdict);
+        Assert.Equal(Second.Ticks, count.Decide(acquire, asker: 0, now: 8 * Second.Ticks).Wait);
     }
 
     [Fact]

@@ -12,35 +12,35 @@ public sealed class LimitFuzzTests
     [Fact]
     public void R27_10_A_request_tells_the_owner_that_its_bucket_refills_evenly()
     {
-        var take = ((PermitBatch)LimitCodec.Read(ValidLimits.Batch)!).Takes[0];
+        var acquire = ((PermitBatch)LimitCodec.Read(ValidLimits.Batch)!).Acquires[0];
         var rule = LimitRule.OfBucket(5, TimeSpan.FromMinutes(1), 5) with { RefillsEvenly = true };
 
-        var read = LimitCodec.Read(LimitCodec.Write(new PermitBatch([], [take with { Rule = rule }])));
+        var read = LimitCodec.Read(LimitCodec.Write(new PermitBatch([], [acquire with { Rule = rule }])));
 
-        Assert.Equal(rule, Assert.IsType<PermitBatch>(read).Takes[0].Rule);
+        Assert.Equal(rule, Assert.IsType<PermitBatch>(read).Acquires[0].Rule);
     }
 
     [Fact]
     public void A_message_that_is_cut_or_breaks_a_bound_is_refused()
     {
-        var take = ((PermitBatch)LimitCodec.Read(ValidLimits.Batch)!).Takes[0];
-        Take[] wrong =
+        var acquire = ((PermitBatch)LimitCodec.Read(ValidLimits.Batch)!).Acquires[0];
+        AcquireRequest[] wrong =
         [
-            take with
+            acquire with
             {
                 Permits = 6,
             },
-            take with
+            acquire with
             {
                 Prefetch = -1,
             },
-            take with
+            acquire with
             {
-                Rule = take.Rule with { Period = 0 },
+                Rule = acquire.Rule with { Period = 0 },
             },
         ];
 
-        Assert.Equal(ValidLimits.Rules[0], take.Rule);
+        Assert.Equal(ValidLimits.Rules[0], acquire.Rule);
         Assert.Null(LimitCodec.Read(ValidLimits.Batch.AsSpan(..^1)));
         Assert.Null(LimitCodec.Read([.. ValidLimits.Batch, 0]));
         Assert.All(wrong, one => Assert.Null(LimitCodec.Read(LimitCodec.Write(new PermitBatch([], [one])))));

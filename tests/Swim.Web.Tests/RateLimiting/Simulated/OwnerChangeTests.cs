@@ -61,7 +61,7 @@ public sealed class OwnerChangeTests : LimitedCluster
 
         for (var end = Cluster.Seconds + 0.3; Cluster.Seconds < end; Cluster.Run(0.0005))
         {
-            if (!added.Process.Context.View.IsJoining)
+            if (!added.Process.Context.View.IsSeeking)
             {
                 requests.Add(added.Acquire(Five, keys[requests.Count % keys.Count]));
             }

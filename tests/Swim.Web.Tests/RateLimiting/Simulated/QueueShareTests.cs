@@ -41,10 +41,10 @@ public sealed class QueueShareTests
     public void A_request_without_a_queue_is_not_refused_for_the_share_of_another_instance()
     {
         var count = SpentWindow();
-        var take = new Take(count.Key, Hundred, Permits: 48, Prefetch: 0, WillRepeat: false);
+        var acquire = new AcquireRequest(count.Key, Hundred, Permits: 48, Prefetch: 0, WillRepeat: false);
         TakeAll(count, asker: 1, Second);
 
-        Assert.Equal(Verdict.Granted, count.Decide(take, asker: 3, Second).Verdict);
+        Assert.Equal(Verdict.Granted, count.Decide(acquire, asker: 3, Second).Verdict);
     }
 
     [Fact]
@@ -85,13 +85,13 @@ public sealed class QueueShareTests
     {
         var rule = LimitRule.OfConcurrency(10);
         var count = PermitCount.Create(VirtualLimits.KeyOf(rule, "key"), rule);
-        var take = new Take(count.Key, rule, wanted, Prefetch: 0, WillRepeat: true);
+        var acquire = new AcquireRequest(count.Key, rule, wanted, Prefetch: 0, WillRepeat: true);
         count.Add(new PermitUse(count.Key, rule, held, Age: 0, Holder: 1), now: 0);
         var busy = TakeAll(count, asker: 2, now: 0);
         var now = 0;
 
         // In each round, the busy instance releases one permit and asks first.
-        while (count.Decide(take, asker: 1, ++now).Verdict != Verdict.Granted)
+        while (count.Decide(acquire, asker: 1, ++now).Verdict != Verdict.Granted)
         {
             Assert.InRange(now, 0, rule.Limit + wanted);
             count.Add(new PermitUse(count.Key, rule, --busy, Age: 0, Holder: 2), now);
@@ -113,7 +113,10 @@ public sealed class QueueShareTests
 
     private static bool IsGranted(PermitCount count, ulong asker, long now, bool hasMore = true)
     {
-        var take = new Take(count.Key, count.Rule, 1, Prefetch: 0, WillRepeat: true) { HasMore = hasMore };
-        return count.Decide(take, asker, now).Verdict == Verdict.Granted;
+        var acquire = new AcquireRequest(count.Key, count.Rule, 1, Prefetch: 0, WillRepeat: true)
+        {
+            HasMore = hasMore,
+        };
+        return count.Decide(acquire, asker, now).Verdict == Verdict.Granted;
     }
 }

@@ -21,7 +21,7 @@ internal static class ValidLimits
         LimitCodec.Write(
             new PermitBatch(
                 Usages,
-                Array.ConvertAll(Usages, usage => new Take(usage.Key, usage.Rule, 1, 2, true))
+                Array.ConvertAll(Usages, usage => new AcquireRequest(usage.Key, usage.Rule, 1, 2, true))
             )
         );
 

@@ -44,7 +44,7 @@ public sealed class ReaderTap(HubServer server) : IAsyncDisposable
 
         bool ReadOne()
         {
-            if (((ITopicReader)driver.Topic).Take() is not { } message)
+            if (((ITopicReader)driver.Topic).Read() is not { } message)
             {
                 return false;
             }

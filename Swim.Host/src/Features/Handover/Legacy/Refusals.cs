@@ -16,7 +16,7 @@ internal sealed class Refusals(UnconfirmedData data)
     // For each member, its latest question, and the copies of it after which a refusal has come.
     private readonly Dictionary<NodeIdentity, (uint Number, HashSet<int> Copies)> _refused = [];
 
-    public void Take(HandoverReply reply, SuccessorSearch search)
+    public void OnReply(HandoverReply reply, SuccessorSearch search)
     {
         if (reply is not EarlierReply && search.CandidateOf(reply.Sender) is not null)
         {

@@ -27,7 +27,7 @@ internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
 
     protected override RoundState ContinueSearch()
     {
-        if (!HasSuccessor && (Search.HasSettled || HasAskedAll || Waited >= Patience))
+        if (!HasSuccessor && (Search.HasSettled || HasAskedAll || Waited >= AnswerTimeout))
         {
             return RoundState.Needless;
         }

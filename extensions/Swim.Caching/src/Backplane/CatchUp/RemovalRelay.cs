@@ -119,6 +119,6 @@ internal sealed class RemovalRelay(
     private byte[] AllBatch()
     {
         ReadOnlySpan<Removal> all = [Removal.All];
-        return CacheMessages.TakeBatch(ref all, effects.Now.TimeOfDay);
+        return CacheMessages.WriteNextBatch(ref all, effects.Now.TimeOfDay);
     }
 }

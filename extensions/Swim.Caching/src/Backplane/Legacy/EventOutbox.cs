@@ -69,7 +69,7 @@ internal sealed class EventOutbox
     }
 
     /// <summary>Returns the payload of an event with all removals that wait, or null if there are none.</summary>
-    public byte[]? Take()
+    public byte[]? Drain()
     {
         lock (_lock)
         {

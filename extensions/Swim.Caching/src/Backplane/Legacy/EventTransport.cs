@@ -133,7 +133,7 @@ internal sealed class EventTransport(
         }
         else
         {
-            _outbox.Take();
+            _outbox.Drain();
         }
 
         if (Now >= _joinDoubtUntil)
@@ -183,7 +183,7 @@ internal sealed class EventTransport(
         }
 
         _isPublishing = true;
-        effects.When(effects.Member.PublishEventAsync(effects.Topic.Name, _outbox.Take()), Published);
+        effects.When(effects.Member.PublishEventAsync(effects.Topic.Name, _outbox.Drain()), Published);
     }
 
     private static Removal AsCopy(Removal removal) =>

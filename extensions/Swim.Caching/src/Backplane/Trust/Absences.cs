@@ -89,7 +89,7 @@ internal sealed class Absences(
     /// R24.4, R24.6: an instance is absent again if the witness shows that it runs, although it was written off or taken for ended. Returns
     /// whether there is such an instance.
     /// </summary>
-    public bool TakeRefuted(SwimSnapshot<NodeIdentity> snapshot)
+    public bool RestoreRefuted(SwimSnapshot<NodeIdentity> snapshot)
     {
         var running = _writtenOff.FindAll(instance =>
             Waits && ends.IsRunning(instance) && !IsBack(instance, snapshot) && !ends.IsRemoved(instance)

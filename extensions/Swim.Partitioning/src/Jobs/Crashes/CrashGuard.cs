@@ -19,7 +19,7 @@ internal sealed class CrashGuard(
     private const long LongRun = TimeSpan.TicksPerMinute;
 
     // A holder that is a quorum by itself must not depend on another voter for longer than this.
-    private const long CopyPatience = TimeSpan.TicksPerSecond;
+    private const long CopyTimeout = TimeSpan.TicksPerSecond;
 
     // The count comes from other members, and must not overflow.
     private const int MaxCount = 1_000_000;
@@ -53,14 +53,14 @@ internal sealed class CrashGuard(
     /// <summary>Takes the record over as the holder with this number. Returns how long the work must still wait, or null.</summary>
     public TimeSpan? WaitAs(long number)
     {
-        TakeOver(number);
+        OnHolding(number);
         return Until(_retryAt);
     }
 
     /// <summary>Opens the record, and returns whether the work may begin. A change of the lease tells when to ask again.</summary>
     public bool TryOpen(long number)
     {
-        TakeOver(number);
+        OnHolding(number);
 
         if (_stage == Stage.Closed)
         {
@@ -73,7 +73,7 @@ internal sealed class CrashGuard(
             Enter(Stage.Opening);
         }
 
-        if (IsOpening && lease.IsReported && (!lease.AwaitsCopy || Now - _since >= CopyPatience))
+        if (IsOpening && lease.IsReported && (!lease.AwaitsCopy || Now - _since >= CopyTimeout))
         {
             (_stage, _since) = (Stage.Working, Now);
         }
@@ -101,7 +101,7 @@ internal sealed class CrashGuard(
 
         if (IsOpening)
         {
-            return Until(_since + CopyPatience);
+            return Until(_since + CopyTimeout);
         }
 
         if (Now - _since >= LongRun)
@@ -132,7 +132,7 @@ internal sealed class CrashGuard(
             }
         });
 
-    private void TakeOver(long number)
+    private void OnHolding(long number)
     {
         if (number == _number)
         {

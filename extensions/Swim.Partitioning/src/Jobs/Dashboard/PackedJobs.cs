@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.IO.Hashing;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -11,12 +12,17 @@ namespace Swim.Partitioning;
 /// a service, so it has only a fingerprint of that list, and a reader that lacks the list asks for it.
 /// </summary>
 /// <param name="Fingerprint">The hash of the list.</param>
-/// <param name="Marks">Three bytes for each job of the list, compressed: whether the member holds it, and the numbers of its two hints, from 1.</param>
+/// <param name="States">Three bytes for each job of the list, compressed: whether the member holds it, and the numbers of its two hints, from 1.</param>
 /// <param name="Hints">The different hints, without the name of the job at their start.</param>
 /// <param name="List">The list, compressed; null unless it was asked for.</param>
-internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hints, byte[]? List)
+internal sealed record PackedJobs(
+    string Fingerprint,
+    [property: JsonPropertyName("marks")] byte[] States,
+    string[] Hints,
+    byte[]? List
+)
 {
-    private const int MarksOfJob = 3;
+    private const int StateBytesOfJob = 3;
     private const int MaxHints = 50;
     private const int MaxUnpackedBytes = 32 << 20;
 
@@ -42,7 +48,7 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
     public static PackedJobs Of(JobReport[] jobs, bool hasList)
     {
         List<string> hints = [];
-        using var marks = new MemoryStream();
+        using var states = new MemoryStream();
         using var list = new MemoryStream();
         using var writer = new BinaryWriter(list);
 
@@ -53,16 +59,16 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
             writer.Write(job.IsLeader);
             writer.Write(job.Schedule ?? "");
             writer.Write(job.TimeZone ?? "");
-            marks.WriteByte(job.IsHolder ? (byte)1 : (byte)0);
-            marks.WriteByte(NumberOf(job, job.Waits, "waits: the hints of its members say why.", hints));
-            marks.WriteByte(NumberOf(job, job.Overdue, "is overdue.", hints));
+            states.WriteByte(job.IsHolder ? (byte)1 : (byte)0);
+            states.WriteByte(NumberOf(job, job.Waits, "waits: the hints of its members say why.", hints));
+            states.WriteByte(NumberOf(job, job.Overdue, "is overdue.", hints));
         }
 
         var fingerprint = XxHash3.HashToUInt64(list.GetBuffer().AsSpan(0, (int)list.Length));
-        return new($"{fingerprint:x16}", Compress(marks), [.. hints], hasList ? Compress(list) : null);
+        return new($"{fingerprint:x16}", Compress(states), [.. hints], hasList ? Compress(list) : null);
     }
 
-    /// <summary>Returns the jobs without their marks, or null if the list is missing or damaged.</summary>
+    /// <summary>Returns the jobs without their states, or null if the list is missing or damaged.</summary>
     public JobReport[]? ReadList()
     {
         if (List is null || Decompress(List, MaxUnpackedBytes) is not { } bytes)
@@ -104,15 +110,17 @@ internal sealed record PackedJobs(string Fingerprint, byte[] Marks, string[] Hin
         string? Text() => reader.ReadString() is { Length: > 0 } text ? text : null;
     }
 
-    /// <summary>Returns the jobs of the list as the member has them, or null if the marks do not fit the list.</summary>
-    public IEnumerable<JobReport>? Mark(JobReport[] list)
+    /// <summary>Returns the jobs of the list as the member has them, or null if the states do not fit the list.</summary>
+    public IEnumerable<JobReport>? ApplyTo(JobReport[] list)
     {
-        var size = list.Length * MarksOfJob;
-        return Decompress(Marks, size) is { } marks && marks.Length == size
-            ? list.Select((job, index) => Marked(job, marks.AsSpan(index * MarksOfJob, MarksOfJob)))
+        var size = list.Length * StateBytesOfJob;
+        return Decompress(States, size) is { } states && states.Length == size
+            ? list.Select(
+                (job, index) => WithState(job, states.AsSpan(index * StateBytesOfJob, StateBytesOfJob))
+            )
             : null;
 
-        JobReport Marked(JobReport job, ReadOnlySpan<byte> own) =>
+        JobReport WithState(JobReport job, ReadOnlySpan<byte> own) =>
             own is [0, 0, 0]
                 ? job
                 : job with

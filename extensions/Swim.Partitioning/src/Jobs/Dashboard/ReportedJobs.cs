@@ -121,8 +121,8 @@ internal sealed class ReportedJobs(Func<PageMember, Task<PackedJobs?>> fetch)
     {
         /// <summary>If the jobs of the member that was asked have changed since its report, its answer replaces that report.</summary>
         public IEnumerable<JobReport>? JobsOf(PageMember member, PackedJobs report) =>
-            report.Fingerprint == Packed.Fingerprint ? report.Mark(List)
-            : member == Member ? Packed.Mark(List)
+            report.Fingerprint == Packed.Fingerprint ? report.ApplyTo(List)
+            : member == Member ? Packed.ApplyTo(List)
             : null;
     }
 }

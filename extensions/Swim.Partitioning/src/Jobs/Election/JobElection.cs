@@ -131,14 +131,14 @@ internal sealed class JobElection(
         var lease = Lease?.Status;
 
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
-        var lacksMembers = isMember && !view.Member.IsJoining && candidates.Length < options.MinimumMembers;
+        var lacksMembers = isMember && !view.Member.IsSeeking && candidates.Length < options.MinimumMembers;
         var isOurs = oldest == snapshot.Identity;
         var reason = candidates.Length switch
         {
             _ when !isMember => "this member has left the cluster, or was declared down",
             _ when view.Member.Misconfiguration is { } why =>
                 $"it may be running at the seeds. {why.TrimEnd('.')}",
-            _ when view.Member.IsJoining => "this member has not joined the cluster yet",
+            _ when view.Member.IsSeeking => "this member has not joined the cluster yet",
             0 => "its Filter chooses no member. Give a member the name or the tags that it asks for",
             var count when lacksMembers =>
                 $"it needs {options.MinimumMembers} members, and this one sees {count}. Start more, or lower its MinimumMembers",
@@ -153,7 +153,7 @@ internal sealed class JobElection(
             isOurs
             && isMember
             && !lacksMembers
-            && !view.Member.IsJoining
+            && !view.Member.IsSeeking
             && view.Member.Misconfiguration is null;
         var isStuck =
             lacksMembers || view.Member.Misconfiguration is not null || (mayRun && lease?.IsStuck == true);

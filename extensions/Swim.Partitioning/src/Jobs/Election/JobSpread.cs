@@ -77,7 +77,7 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
         if (mayMove && !_isPlaced && BestOf(FirstChoice(view), self) is { } first)
         {
             var wait = lease.TryMoveTo(first)
-                ? Successions.Patience
+                ? Successions.MaxWait
                 : Successions.WaitAfter(view.Elapsed - _turn.Since);
 
             if (wait is not null)
@@ -100,7 +100,7 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
             )
                 is { } best
             && lease.TryMoveTo(best)
-            ? Successions.Patience
+            ? Successions.MaxWait
             : null;
     }
 

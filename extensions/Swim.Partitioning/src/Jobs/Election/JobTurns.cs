@@ -118,7 +118,7 @@ internal sealed class JobTurns
         _runs.Read(view);
         _spread?.Update(view);
         var wait = _number is { } own
-            ? (_election.Oldest.YieldsAt - view.Elapsed) ?? TakeTurn(view, own)
+            ? (_election.Oldest.YieldsAt - view.Elapsed) ?? BeginRunIfDue(view, own)
             : null;
         RefuseRequestsIfIdle();
         var longest = LongestWait(view);
@@ -202,7 +202,7 @@ internal sealed class JobTurns
     }
 
     /// <summary>Begins a run if it is time. Otherwise returns how long until it may be.</summary>
-    private TimeSpan? TakeTurn(JobView view, long number)
+    private TimeSpan? BeginRunIfDue(JobView view, long number)
     {
         var phase = _runs.Phase;
         var oldest = _election.Oldest;

@@ -24,9 +24,11 @@ internal sealed class LastRunFile(string job, string path, ILogger logger) : ILa
     }
 
     /// <summary>The schedule is in the second line, which earlier releases neither write nor read.</summary>
-    public bool TrySave(RunMark mark, ScheduleMark? schedule) =>
+    public bool TrySave(RunMark lastRun, AppliedSchedule? schedule) =>
         _isOfOtherKind
-        || Try(() => TextFile.Replace(path, schedule is null ? [$"{mark}"] : [$"{mark}", $"{schedule}"]));
+        || Try(() =>
+            TextFile.Replace(path, schedule is null ? [$"{lastRun}"] : [$"{lastRun}", $"{schedule}"])
+        );
 
     private SavedRun Read()
     {
@@ -45,7 +47,7 @@ internal sealed class LastRunFile(string job, string path, ILogger logger) : ILa
             var run =
                 RunMark.Parse(text)
                 ?? throw new FormatException("It has no time of a run. Delete it, or name another file.");
-            return new SavedRun(run, ScheduleMark.Parse(lines.ElementAtOrDefault(1)));
+            return new SavedRun(run, AppliedSchedule.Parse(lines.ElementAtOrDefault(1)));
         }
         catch (FormatException)
         {

@@ -3,7 +3,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>What a last-run file has.</summary>
-internal readonly record struct SavedRun(RunMark? Run, ScheduleMark? Schedule);
+internal readonly record struct SavedRun(RunMark? Run, AppliedSchedule? Schedule);
 
 /// <summary>Keeps the last run of a job for the next process. Its methods may block, and do not throw.</summary>
 internal interface ILastRunFile
@@ -11,7 +11,7 @@ internal interface ILastRunFile
     SavedRun Load();
 
     /// <summary>Returns false if it should be tried again.</summary>
-    bool TrySave(RunMark mark, ScheduleMark? schedule);
+    bool TrySave(RunMark lastRun, AppliedSchedule? schedule);
 }
 
 /// <summary>Uses a last-run file in background operations, one at a time, so that a slow disk does not hold up the job.</summary>
@@ -36,24 +36,24 @@ internal sealed class LastRunSaver(IExtensionEffects effects, ILastRunFile? file
         Begin(file.Load, () => loaded(_saved));
     }
 
-    /// <summary>Of the marks that arrive during a write, only the last is written.</summary>
-    public void Save(RunMark mark, ScheduleMark? schedule)
+    /// <summary>Of the runs that arrive during a write, only the last is written.</summary>
+    public void Save(RunMark lastRun, AppliedSchedule? schedule)
     {
-        var wanted = new SavedRun(mark, schedule);
+        var wanted = new SavedRun(lastRun, schedule);
         _next = IsBusy ? wanted : null;
 
         if (file is not null && !IsBusy && wanted != _saved)
         {
             var before = _saved;
-            Begin(() => file.TrySave(mark, schedule) ? wanted : before, SaveNext);
+            Begin(() => file.TrySave(lastRun, schedule) ? wanted : before, SaveNext);
         }
     }
 
     private void SaveNext()
     {
-        if (_next is ({ } mark, var schedule))
+        if (_next is ({ } lastRun, var schedule))
         {
-            Save(mark, schedule);
+            Save(lastRun, schedule);
         }
     }
 

@@ -6,12 +6,12 @@ namespace Swim.Partitioning;
 /// <summary>A schedule, and since when it applies. Times before that were not missed.</summary>
 /// <param name="Text">The schedule with its time zone.</param>
 /// <param name="Since">When it replaced another, or when a run was last cancelled on request; null if neither is known.</param>
-internal sealed record ScheduleMark(string Text, DateTimeOffset? Since)
+internal sealed record AppliedSchedule(string Text, DateTimeOffset? Since)
 {
     /// <summary>Reads the line of a last-run file: <c>schedule TIME TEXT</c>, with a dash for no time.</summary>
-    public static ScheduleMark? Parse(string? line) =>
+    public static AppliedSchedule? Parse(string? line) =>
         line?.Trim().Split(' ', 3) is ["schedule", var since, var text]
-            ? new ScheduleMark(text, RunMark.Parse($"since {since}")?.Time)
+            ? new AppliedSchedule(text, RunMark.Parse($"since {since}")?.Time)
             : null;
 
     public override string ToString() =>
@@ -21,7 +21,7 @@ internal sealed record ScheduleMark(string Text, DateTimeOffset? Since)
 /// <summary>The schedule and the recent runs of a job, which all members share in a state.</summary>
 /// <param name="Schedule">The schedule of the member that has written it.</param>
 /// <param name="Runs">The recent runs, the latest last.</param>
-internal sealed record JobState(ScheduleMark? Schedule, JobRunRecord[] Runs)
+internal sealed record JobState(AppliedSchedule? Schedule, JobRunRecord[] Runs)
 {
     public static string KeyOf(string job) => $"run/{job}";
 
@@ -50,7 +50,7 @@ internal sealed class RunHistory(IJobEffects effects)
     public const int MaxRuns = 10;
 
     // The state reaches all members of the cluster, so a job that runs every second does not write it for each run.
-    private static readonly TimeSpan WritePause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WriteInterval = TimeSpan.FromSeconds(2);
 
     private readonly YieldingKey _key = new(JobState.IsState, maxRestorations: int.MaxValue, effects);
     private ReadOnlyMemory<byte> _seen;
@@ -59,7 +59,7 @@ internal sealed class RunHistory(IJobEffects effects)
     private bool _hasNews;
 
     /// <summary>The schedule in the state, or the one that this member has set.</summary>
-    public ScheduleMark? Schedule { get; private set; }
+    public AppliedSchedule? Schedule { get; private set; }
 
     /// <summary>The recent runs at all members, the latest last.</summary>
     public IReadOnlyList<JobRunRecord> Runs => _runs;
@@ -83,7 +83,7 @@ internal sealed class RunHistory(IJobEffects effects)
         _hasNews |= _runs.Exists(run => run.Member == snapshot.Identity && state?.Runs.Contains(run) != true);
     }
 
-    public void Set(ScheduleMark schedule)
+    public void Set(AppliedSchedule schedule)
     {
         _hasNews |= schedule != Schedule;
         Schedule = schedule;
@@ -102,7 +102,7 @@ internal sealed class RunHistory(IJobEffects effects)
         if (_hasNews && (isLast || elapsed >= _writeAt))
         {
             _hasNews = false;
-            _writeAt = elapsed + WritePause;
+            _writeAt = elapsed + WriteInterval;
             var state = new JobState(Schedule, [.. _runs]);
             effects.Publish(
                 _key.HasMoved ? JobState.ReservedKeyOf(keyName) : JobState.KeyOf(keyName),

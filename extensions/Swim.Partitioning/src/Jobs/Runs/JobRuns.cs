@@ -84,7 +84,7 @@ internal sealed class JobRuns
     {
         _history.Read(view.Snapshot, _election.KeyName);
         _progress = Lease?.Progress;
-        _schedule?.Remember(view, _election.KeyName, _progress?.Mark);
+        _schedule?.Remember(view, _election.KeyName, _progress?.LastRun);
     }
 
     /// <inheritdoc cref="RunHistory.Write"/>

@@ -16,12 +16,12 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
     /// <summary>How long the application's code waits so that the job's log entries come before its own.</summary>
     public static readonly TimeSpan MaxLogWait = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FirstWarningDelay = TimeSpan.FromSeconds(10);
 
     // A run has the culture and the scopes of the code that has started the job.
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
     private volatile Running? _run;
-    private TimeSpan _patience = FirstPatience;
+    private TimeSpan _warningDelay = FirstWarningDelay;
 
     public bool IsRunning => _run is not null;
 
@@ -51,9 +51,9 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
 
         var now = effects.AwakeNow;
 
-        if (now < running.QueuedAt + _patience.Ticks)
+        if (now < running.QueuedAt + _warningDelay.Ticks)
         {
-            return running.QueuedAt + _patience.Ticks;
+            return running.QueuedAt + _warningDelay.Ticks;
         }
 
         lock (running.Beginning)
@@ -63,15 +63,15 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
 
         if (running.IsWithdrawn)
         {
-            JobLog.GetsNoThread(logger, setup.Identity.Name, _patience.TotalSeconds);
+            JobLog.GetsNoThread(logger, setup.Identity.Name, _warningDelay.TotalSeconds);
             running.HasLostLease = true;
             effects.Post(() => End(running, new OperationCanceledException()));
 
             // If all members are starved, one of them must wait long enough in the end.
-            _patience *= 2;
+            _warningDelay *= 2;
         }
 
-        return now + FirstPatience.Ticks;
+        return now + FirstWarningDelay.Ticks;
     }
 
     public void Cancel()
@@ -102,7 +102,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             // What the job has left running ends with it.
             Cancel();
             _run = null;
-            _patience = running.IsWithdrawn ? _patience : FirstPatience;
+            _warningDelay = running.IsWithdrawn ? _warningDelay : FirstWarningDelay;
             running.Ended(new RunEnd(fault, running.HasLostLease, running.LacksLock));
             TestHost?.ReleaseClock(running);
         }

@@ -11,7 +11,7 @@ internal sealed class RunNow(JobCalls calls)
     // Within this time a job that has just been started is known to all.
     private static readonly TimeSpan MaxWaitForJob = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AskPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
 
     /// <inheritdoc cref="ClusterJob.RunNowAsync"/>
     public static async Task<JobRunRecord> RunAsync(ISwimCluster cluster, string name, CancellationToken stop)
@@ -23,7 +23,7 @@ internal sealed class RunNow(JobCalls calls)
         var began = TimeProvider.System.GetTimestamp();
 
         // The pause grows, because each round calls all members that have jobs. It is in real time, so that a test's clock need not advance.
-        for (var pause = AskPause; ; pause = pause < AskTimeout / 4 ? 2 * pause : pause)
+        for (var pause = AskInterval; ; pause = pause < AskTimeout / 4 ? 2 * pause : pause)
         {
             // The last attempt begins after the limit, so that a pause of this process does not use the time up.
             var waited = TimeProvider.System.GetElapsedTime(began);

@@ -10,7 +10,7 @@ internal sealed class ScheduledRuns(
     string name,
     ClusterJobOptions options,
     RunMark? saved,
-    ScheduleMark? savedSchedule,
+    AppliedSchedule? savedSchedule,
     RunHistory history,
     IJobEffects effects,
     ILogger logger
@@ -28,7 +28,7 @@ internal sealed class ScheduledRuns(
     private static readonly TimeSpan UsualJoinTime = TimeSpan.FromSeconds(30);
 
     private readonly SteadyTime _time = new(MaxSkew);
-    private readonly SharedMark _shared = new(effects);
+    private readonly SharedLastRun _shared = new(effects);
     private RunMark? _known;
     private RunMark? _reported;
 
@@ -196,7 +196,7 @@ internal sealed class ScheduledRuns(
         var own =
             known?.Text == text
                 ? known
-                : new ScheduleMark(text, known is null ? null : Min(_startedAt ?? now, now));
+                : new AppliedSchedule(text, known is null ? null : Min(_startedAt ?? now, now));
 
         // The write of another member may have replaced the one with the skipped times.
         own = _skippedUntil is null || own.Since >= _skippedUntil ? own : own with { Since = _skippedUntil };
@@ -204,13 +204,13 @@ internal sealed class ScheduledRuns(
         return own.Since;
     }
 
-    /// <summary>Brings the cluster and the file up to the latest mark that either has, or this one.</summary>
+    /// <summary>Brings the cluster and the file up to the latest run that either has, or to <paramref name="own"/>.</summary>
     private void Merge(RunMark? own, DateTimeOffset now)
     {
         var shared = _shared.Current;
         _known = new[] { shared, _shared.Other, _known, _reported, saved, own }
-            .Where(mark => mark is not null && IsPlausible(mark.Time, now))
-            .MaxBy(mark => (mark!.HasRun, mark.Time));
+            .Where(lastRun => lastRun is not null && IsPlausible(lastRun.Time, now))
+            .MaxBy(lastRun => (lastRun!.HasRun, lastRun.Time));
 
         if (_known is null)
         {
@@ -226,7 +226,7 @@ internal sealed class ScheduledRuns(
             && !(shared?.Time > _known.Time)
             && !_shared.IsMoving;
 
-        // A mark that is too far ahead is replaced by a run only: it may be our clock that is wrong.
+        // Only a real run replaces a last run that is too far ahead, because this member's clock may be the wrong one.
         if (
             _known != shared
             && (own is not null || !isOnItsWay)

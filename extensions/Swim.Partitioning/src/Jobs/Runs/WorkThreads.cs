@@ -109,7 +109,7 @@ internal sealed class WorkThreads : INotifyCompletion
         // A thread that is only busy, and not blocked, gets the time to return for the work that waits.
         Thread.Sleep(1);
 
-        while (Take() is { } work)
+        while (Dequeue() is { } work)
         {
             KeepOneFree();
             work();
@@ -122,7 +122,7 @@ internal sealed class WorkThreads : INotifyCompletion
     }
 
     /// <summary>Returns null if this thread has been idle for so long that it is to end.</summary>
-    private Action? Take()
+    private Action? Dequeue()
     {
         lock (_waiting)
         {

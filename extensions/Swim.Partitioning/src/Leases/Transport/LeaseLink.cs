@@ -118,7 +118,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         Outgoing.tryFind(_outgoing, renewal.Lease.Id) is { IsSome: true, Value.Stage: RenewalStage.Due } found
         && ReferenceEquals(found.Value.Renewal, renewal);
 
-    private List<Item> TakeItems(int most)
+    private List<Item> DequeueItems(int most)
     {
         List<Item> items = [];
 
@@ -141,7 +141,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     private void CallForAll()
     {
-        var items = TakeItems(ExchangeCodec.MaxRequests);
+        var items = DequeueItems(ExchangeCodec.MaxRequests);
         LeaseId[] withdrawn = [.. _outgoing.Withdrawn];
         _outgoing = Outgoing.send(_outgoing, [.. items.OfType<Renewal>().Select(one => one.Lease.Id)]);
         var exchange = new Exchange(
@@ -168,12 +168,12 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             }
             else
             {
-                Take(reply!, items, sentAt);
+                OnReply(reply!, items, sentAt);
             }
         }
     }
 
-    private void Take(ExchangeReply reply, List<Item> items, HolderTime sentAt)
+    private void OnReply(ExchangeReply reply, List<Item> items, HolderTime sentAt)
     {
         var answers = items.Zip(reply.Replies).ToList();
         var granted = answers.Where(one => one is (Renewal, { IsGranted: true }));
@@ -237,7 +237,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     private void CallForEach()
     {
-        var items = TakeItems(int.MaxValue);
+        var items = DequeueItems(int.MaxValue);
         var isContact = _wantsCall && _outgoing.Renewals.Count + items.Count == 0;
 
         // The withdrawals are dropped, because no renewal stands at a member without an exchange.

@@ -113,7 +113,12 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         foreach (var (member, other) in _others.Where(one => one.Value is { Leases: null, IsAsked: false }))
         {
             other.IsAsked = true;
-            effects.Call(member, ExchangeCodec.ListRequest, LeaseLink.CallTimeout, end => Take(other, end));
+            effects.Call(
+                member,
+                ExchangeCodec.ListRequest,
+                LeaseLink.CallTimeout,
+                end => OnReply(other, end)
+            );
         }
     }
 
@@ -171,7 +176,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     }
 
     /// <summary>A list with another digest is older or newer than the offer. The offer then changes again, or the next call gets the right one.</summary>
-    private void Take(OtherList other, CallEnd end)
+    private void OnReply(OtherList other, CallEnd end)
     {
         other.IsAsked = false;
 

@@ -20,7 +20,7 @@ internal sealed class CountHandover(
 )
 {
     /// <summary>How long an instance waits for a confirmation or for counts.</summary>
-    public const long Patience = 2 * TimeSpan.TicksPerSecond;
+    public const long MaxWait = 2 * TimeSpan.TicksPerSecond;
 
     // The metadata of a new member arrives within this time. A member may have none, so a stop must not wait much longer.
     private const long MetadataTime = 500 * TimeSpan.TicksPerMillisecond;
@@ -129,7 +129,7 @@ internal sealed class CountHandover(
 
             if (!handover.IsLast)
             {
-                peer.AwaitedUntil = Now + Patience;
+                peer.AwaitedUntil = Now + MaxWait;
             }
             else
             {
@@ -213,9 +213,7 @@ internal sealed class CountHandover(
         var isKnown =
             Self.Role == LimitRole.Owner || roster.Peers.All.All(peer => peer.Seen == LimitRole.Guest);
         var role =
-            _joinedAt is { } since && (isKnown || Now >= since + Patience)
-                ? LimitRole.Owner
-                : LimitRole.Guest;
+            _joinedAt is { } since && (isKnown || Now >= since + MaxWait) ? LimitRole.Owner : LimitRole.Guest;
 
         if (role == Self.Role)
         {
@@ -228,7 +226,7 @@ internal sealed class CountHandover(
         foreach (var peer in roster.Peers.All)
         {
             _untold.Add(peer);
-            peer.AwaitedUntil = role == LimitRole.Owner && peer.Seen == LimitRole.Guest ? Now + Patience : 0;
+            peer.AwaitedUntil = role == LimitRole.Owner && peer.Seen == LimitRole.Guest ? Now + MaxWait : 0;
         }
     }
 

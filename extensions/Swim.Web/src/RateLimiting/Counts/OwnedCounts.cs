@@ -19,19 +19,19 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
 
     public int KeysIn(ulong table) => _tables.GetValueOrDefault(table)?.Count ?? 0;
 
-    public Answer Decide(Take take, ulong asker, long now)
+    public Answer Decide(AcquireRequest acquire, ulong asker, long now)
     {
-        var count = CountOf(take.Key, take.Rule, now);
-        using var held = KeyLocks.Enter(take.Key);
-        return count.Decide(take, asker, now);
+        var count = CountOf(acquire.Key, acquire.Rule, now);
+        using var held = KeyLocks.Enter(acquire.Key);
+        return count.Decide(acquire, asker, now);
     }
 
     /// <summary>R27.11: any thread may call this. It returns null unless the key has a count with that rule.</summary>
-    public Answer? TryDecide(Take take, ulong asker, long now)
+    public Answer? TryDecide(AcquireRequest acquire, ulong asker, long now)
     {
-        using var held = KeyLocks.Enter(take.Key);
-        var count = _tables.TryGetValue(take.Key.Table, out var table) ? table.Find(take.Key) : null;
-        return count?.Rule == take.Rule ? count.Decide(take, asker, now) : null;
+        using var held = KeyLocks.Enter(acquire.Key);
+        var count = _tables.TryGetValue(acquire.Key.Table, out var table) ? table.Find(acquire.Key) : null;
+        return count?.Rule == acquire.Rule ? count.Decide(acquire, asker, now) : null;
     }
 
     public void Add(PermitUse usage, long now)

@@ -42,40 +42,40 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
         return Line?.IsEmptyAt(now) == false ? Math.Max(used, double.Epsilon) : used;
     }
 
-    public Answer Decide(Take take, ulong asker, long now)
+    public Answer Decide(AcquireRequest acquire, ulong asker, long now)
     {
         // The extension reads the clock before it takes the key's lock, so a local decision with a later time may have come first.
         now = _decidedAt = Math.Max(now, _decidedAt);
         var free = Rule.Limit - UsedAt(now);
-        var needed = Math.Max(take.Permits, 1);
-        var open = free - (Line?.PermitsAheadOf(asker, take, now) ?? 0);
+        var needed = Math.Max(acquire.Permits, 1);
+        var open = free - (Line?.PermitsAheadOf(asker, acquire, now) ?? 0);
 
         if (open < needed)
         {
             var wait = free < needed ? TimeUntilReturn(needed - free, now) : PollTime;
 
-            if (take.WillRepeat)
+            if (acquire.WillRepeat)
             {
-                KeepPlace(take, asker, wait, now);
+                KeepPlace(acquire, asker, wait, now);
             }
 
             return new Answer(Verdict.Refused, 0, (int)Math.Max(free, 0), wait);
         }
 
-        var prefetch = (int)Math.Min(take.Prefetch, open - take.Permits);
-        var granted = take.Permits + prefetch;
+        var prefetch = (int)Math.Min(acquire.Prefetch, open - acquire.Permits);
+        var granted = acquire.Permits + prefetch;
 
         if (granted > 0)
         {
-            Line?.NoteGrant(asker, take, granted, now);
+            Line?.NoteGrant(asker, acquire, granted, now);
             Grant(granted, asker, now);
         }
 
         return new Answer(Verdict.Granted, prefetch, (int)(free - granted), RestOfPeriod(now));
     }
 
-    protected virtual void KeepPlace(Take take, ulong asker, long wait, long now) =>
-        (Line ??= new()).NoteRefusal(asker, take, wait, now);
+    protected virtual void KeepPlace(AcquireRequest acquire, ulong asker, long wait, long now) =>
+        (Line ??= new()).NoteRefusal(asker, acquire, wait, now);
 
     protected virtual void Grant(int permits, ulong asker, long now) =>
         Add(new PermitUse(Key, Rule, permits, 0, 0), now);
@@ -244,9 +244,9 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
 
     public void Release(ulong holder) => _holders.RemoveAll(one => one.Holder == holder);
 
-    protected override void KeepPlace(Take take, ulong asker, long wait, long now)
+    protected override void KeepPlace(AcquireRequest acquire, ulong asker, long wait, long now)
     {
-        base.KeepPlace(take, asker, wait, now);
+        base.KeepPlace(acquire, asker, wait, now);
         Line?.NoteHeld(asker, HeldBy(asker));
     }
 

@@ -16,14 +16,14 @@ namespace Swim.Web.RateLimiting;
 internal sealed class WaitingLine
 {
     // An instance loses its place if it is this late with its next request.
-    private const long Patience = 100 * TimeSpan.TicksPerMillisecond;
+    private const long MaxWait = 100 * TimeSpan.TicksPerMillisecond;
 
     // The place that has waited longest is first.
     private readonly List<Place> _places = [];
 
     public bool IsEmptyAt(long now)
     {
-        _places.RemoveAll(place => place.DueAt + Patience <= now);
+        _places.RemoveAll(place => place.DueAt + MaxWait <= now);
 
         if (!_places.Exists(place => place.Permits > 0 || place.WantsShare))
         {
@@ -37,7 +37,7 @@ internal sealed class WaitingLine
     /// The permits that are kept for the instances in front. A request that cannot wait leaves them only the permits of their refused requests,
     /// because its own refusal would be final.
     /// </summary>
-    public long PermitsAheadOf(ulong asker, Take take, long now)
+    public long PermitsAheadOf(ulong asker, AcquireRequest acquire, long now)
     {
         if (IsEmptyAt(now))
         {
@@ -45,7 +45,7 @@ internal sealed class WaitingLine
         }
 
         var served = ServedOf(asker);
-        var isOverdue = IndexOf(asker) is >= 0 and var own && _places[own].IsOverdue(take.Rule);
+        var isOverdue = IndexOf(asker) is >= 0 and var own && _places[own].IsOverdue(acquire.Rule);
         var hasWaitedLonger = true;
         var kept = 0L;
 
@@ -53,7 +53,7 @@ internal sealed class WaitingLine
         {
             hasWaitedLonger &= place.Asker != asker;
             var lag = served - place.Served;
-            var isInFront = (place.IsOverdue(take.Rule), isOverdue) switch
+            var isInFront = (place.IsOverdue(acquire.Rule), isOverdue) switch
             {
                 (true, true) => hasWaitedLonger,
                 (true, false) => true,
@@ -63,18 +63,18 @@ internal sealed class WaitingLine
 
             if (isInFront)
             {
-                kept += place.WantsShare && take.WillRepeat ? Math.Max(place.Permits, lag) : place.Permits;
+                kept += place.WantsShare && acquire.WillRepeat ? Math.Max(place.Permits, lag) : place.Permits;
             }
         }
 
         return kept;
     }
 
-    public void NoteRefusal(ulong asker, Take take, long wait, long now)
+    public void NoteRefusal(ulong asker, AcquireRequest acquire, long wait, long now)
     {
         // A queue can grow during a long wait, and its instance tells that only with its next request.
-        var wantsShare = take.HasMore || wait > PermitCount.PollTime;
-        var place = new Place(asker, ServedOf(asker), Math.Max(take.Permits, 1), now + wait, wantsShare);
+        var wantsShare = acquire.HasMore || wait > PermitCount.PollTime;
+        var place = new Place(asker, ServedOf(asker), Math.Max(acquire.Permits, 1), now + wait, wantsShare);
 
         if (IndexOf(asker) is >= 0 and var index)
         {
@@ -87,7 +87,7 @@ internal sealed class WaitingLine
     }
 
     /// <summary>An instance whose queue is empty keeps its count for a moment, because its callers may come back at once.</summary>
-    public void NoteGrant(ulong asker, Take take, int permits, long now)
+    public void NoteGrant(ulong asker, AcquireRequest acquire, int permits, long now)
     {
         if (IsEmptyAt(now))
         {
@@ -96,10 +96,10 @@ internal sealed class WaitingLine
 
         var served = ServedOf(asker) + permits;
         _places.RemoveAll(place => place.Asker == asker);
-        _places.Add(new Place(asker, served, Permits: 0, now, take.HasMore));
+        _places.Add(new Place(asker, served, Permits: 0, now, acquire.HasMore));
 
         // An instance is owed about one share at most, so that a slow one does not hold the others to its pace.
-        var least = served - (take.Rule.Limit / _places.Count) - 1;
+        var least = served - (acquire.Rule.Limit / _places.Count) - 1;
 
         for (var index = 0; index < _places.Count; index++)
         {

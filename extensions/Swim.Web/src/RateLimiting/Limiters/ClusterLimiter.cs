@@ -135,10 +135,10 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     /// <summary>R27.9: the first instance has released its permits of concurrency before it forwarded the request, so those are taken again.</summary>
     private bool WasCounted(HttpContext? context) =>
         options.Rule.Kind != LimitKind.Concurrency
-        && context?.Features.Get<RequestMarks>()?.Elsewhere.Contains((ulong)Key.Digest) == true;
+        && context?.Features.Get<RequestFlags>()?.Elsewhere.Contains((ulong)Key.Digest) == true;
 
     private bool IsRepetitionOfGrant(HttpContext? context, int permitCount) =>
-        context?.Features.Get<RequestAttempts>()?.TakeGrant(Key, permitCount, source.Warnings) == true;
+        context?.Features.Get<RequestAttempts>()?.TryReuseGrant(Key, permitCount, source.Warnings) == true;
 
     /// <summary>Returns the request, and the task of its end unless it has its result already.</summary>
     private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait) =>

@@ -13,7 +13,7 @@ internal static class LimitedRequests
     {
         if (lease.IsAcquired)
         {
-            context.Features.Get<RequestMarks>()?.Here.Add(key);
+            context.Features.Get<RequestFlags>()?.Here.Add(key);
         }
         else if (!context.Response.HasStarted && lease.TryGetMetadata(MetadataName.RetryAfter, out var wait))
         {

@@ -39,7 +39,7 @@ internal sealed class RequestAttempts
     }
 
     /// <summary>Is called for each <c>AcquireAsync</c>, and returns true if that repeats an attempt which has been granted.</summary>
-    public bool TakeGrant(LimitKey key, int permits, UseWarnings warnings)
+    public bool TryReuseGrant(LimitKey key, int permits, UseWarnings warnings)
     {
         lock (_granted)
         {

@@ -160,7 +160,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         LocalQuota ??= PermitCount.Create(Key, quota);
         LocalQuota.Rule = quota;
         var answer = LocalQuota.Decide(
-            new Take(Key, quota, permits, Prefetch: 0, WillRepeat: false),
+            new AcquireRequest(Key, quota, permits, Prefetch: 0, WillRepeat: false),
             asker: 0,
             now
         );

@@ -6,7 +6,7 @@ namespace Swim.Web.RateLimiting;
 internal interface ILinkUser
 {
     /// <summary>Returns what the owner must know of a key now; null if nothing.</summary>
-    PermitUse? TakeReport(LocalKey key);
+    PermitUse? DrainReport(LocalKey key);
 
     /// <summary>Is called even if the question has been closed meanwhile.</summary>
     void Answered(PermitQuestion question, Answer answer, long sentAt);
@@ -62,7 +62,7 @@ internal sealed class OwnerLink(
     }
 
     private static void NoteReturned(PermitQuestion question) =>
-        question.Key.PermitsUnderWay -= question.Take.Permits;
+        question.Key.PermitsUnderWay -= question.Acquire.Permits;
 
     private void SendNext()
     {
@@ -76,7 +76,7 @@ internal sealed class OwnerLink(
 
         while (reports.Count < LimitCodec.MaxItems && _reports.TryDequeue(out var key))
         {
-            if (user.TakeReport(key) is { } report)
+            if (user.DrainReport(key) is { } report)
             {
                 reports.Add(report);
             }
@@ -98,8 +98,8 @@ internal sealed class OwnerLink(
 
     private void Send(List<PermitUse> reports, List<PermitQuestion> questions)
     {
-        var batch = new PermitBatch(reports, questions.ConvertAll(question => question.Take));
-        questions.ForEach(question => question.Key.PermitsUnderWay += question.Take.Permits);
+        var batch = new PermitBatch(reports, questions.ConvertAll(question => question.Acquire));
+        questions.ForEach(question => question.Key.PermitsUnderWay += question.Acquire.Permits);
         _sentAt = effects.Now.Ticks;
         effects.Call(owner, LimitCodec.Write(batch), CallTimeout, end => End(end, questions));
     }

@@ -52,7 +52,7 @@ internal sealed class OwnerQuestions : ILinkUser
         || (
             _roster.OwnerOf(key.Key) is { } owner
                 ? owner.Link?.IsSilent == true
-                : _effects.View.Phase is not (MemberPhase.Syncing or MemberPhase.Joined)
+                : _effects.View.Phase is not (MemberPhase.Fetching or MemberPhase.Joined)
         );
 
     /// <summary>R27.8: an attempt asks ahead. The request that follows it takes that question over, so the owner counts the two once.</summary>
@@ -75,7 +75,7 @@ internal sealed class OwnerQuestions : ILinkUser
 
         request.IsAsking = true;
 
-        if (key.AttemptQuestion is { } ahead && ahead.Take.Permits == request.Permits)
+        if (key.AttemptQuestion is { } ahead && ahead.Acquire.Permits == request.Permits)
         {
             ahead.Request = request;
             key.AttemptQuestion = null;
@@ -101,7 +101,7 @@ internal sealed class OwnerQuestions : ILinkUser
         CloseOverdue(long.MaxValue);
     }
 
-    PermitUse? ILinkUser.TakeReport(LocalKey key) => Reports.Take(key);
+    PermitUse? ILinkUser.DrainReport(LocalKey key) => Reports.Drain(key);
 
     void ILinkUser.Lost(PermitQuestion question)
     {
@@ -111,14 +111,14 @@ internal sealed class OwnerQuestions : ILinkUser
 
     void ILinkUser.Answered(PermitQuestion question, Answer answer, long sentAt)
     {
-        TakeAnswer(question, answer, sentAt);
+        OnAnswer(question, answer, sentAt);
         Reports.Correct(question.Key);
     }
 
     public OwnerLink LinkTo(LimitPeer owner) =>
         owner.Link ??= new(_effects, owner.Identity, _ownerTimeout, this);
 
-    private void TakeAnswer(PermitQuestion question, Answer answer, long sentAt)
+    private void OnAnswer(PermitQuestion question, Answer answer, long sentAt)
     {
         if (answer.Verdict == Verdict.NotOwner || IsWorthRepeating(question, answer))
         {
@@ -127,7 +127,7 @@ internal sealed class OwnerQuestions : ILinkUser
         }
 
         var key = question.Key;
-        var permits = question.Take.Permits;
+        var permits = question.Acquire.Permits;
         var wasOpen = Close(question);
         var isUnwanted = false;
         key.Known.Note(answer, permits, Now);
@@ -199,7 +199,7 @@ internal sealed class OwnerQuestions : ILinkUser
         var key = request.Key;
         var asksForPrefetch = key.PrefetchQuestion is null && request.Permits > 0;
         var prefetch = asksForPrefetch ? key.NextPrefetch(key.Rule.MaxPrefetch(_roster.Instances), Now) : 0;
-        var question = new PermitQuestion(key, request.TakeWith(prefetch), Now + _ownerTimeout);
+        var question = new PermitQuestion(key, request.ToAcquireRequest(prefetch), Now + _ownerTimeout);
         key.PrefetchQuestion = asksForPrefetch ? question : key.PrefetchQuestion;
         key.OpenQuestions++;
 
@@ -224,7 +224,7 @@ internal sealed class OwnerQuestions : ILinkUser
 
         if (_roster.Counts(key.Key))
         {
-            TakeAnswer(question, _counts.Decide(question.Take, _roster.Self.Id, Now), Now);
+            OnAnswer(question, _counts.Decide(question.Acquire, _roster.Self.Id, Now), Now);
         }
         else if (IsOwnerSilent(key))
         {
@@ -284,7 +284,7 @@ internal sealed class OwnerQuestions : ILinkUser
         question.IsOpen = false;
         question.Request?.IsAsking = false;
         key.OpenQuestions--;
-        key.PermitsAskedAgain -= question.RefusedAt is null ? 0 : question.Take.Permits;
+        key.PermitsAskedAgain -= question.RefusedAt is null ? 0 : question.Acquire.Permits;
         key.PrefetchQuestion = key.PrefetchQuestion == question ? null : key.PrefetchQuestion;
         key.AttemptQuestion = key.AttemptQuestion == question ? null : key.AttemptQuestion;
         return true;

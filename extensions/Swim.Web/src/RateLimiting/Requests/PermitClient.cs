@@ -187,7 +187,8 @@ internal sealed class PermitClient
     {
         if (
             !_roster.Counts(request.Key.Key)
-            || _counts.TryDecide(request.TakeWith(prefetch: 0), _roster.Self.Id, now) is not { } answer
+            || _counts.TryDecide(request.ToAcquireRequest(prefetch: 0), _roster.Self.Id, now)
+                is not { } answer
         )
         {
             return null;
@@ -199,7 +200,7 @@ internal sealed class PermitClient
 
     private void DecideByCount(PermitRequest request)
     {
-        var answer = _counts.Decide(request.TakeWith(prefetch: 0), _roster.Self.Id, Now);
+        var answer = _counts.Decide(request.ToAcquireRequest(prefetch: 0), _roster.Self.Id, Now);
 
         if (answer.Verdict == Verdict.Refused && request.MayAwaitRelease)
         {

@@ -85,7 +85,7 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
         return _ended.Task;
     }
 
-    public Take TakeWith(int prefetch) =>
+    public AcquireRequest ToAcquireRequest(int prefetch) =>
         new(key.Key, key.Rule, permits, prefetch, WillRepeat: FitsQueue)
         {
             KeepsOrder = FitsQueue && KeepsOrder,
@@ -109,11 +109,11 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
 }
 
 /// <summary>One question to the owner of a key. It may be repeated at another instance until its deadline.</summary>
-internal sealed class PermitQuestion(LocalKey key, Take take, long deadline)
+internal sealed class PermitQuestion(LocalKey key, AcquireRequest acquire, long deadline)
 {
     public LocalKey Key => key;
 
-    public Take Take => take;
+    public AcquireRequest Acquire => acquire;
 
     public long Deadline => deadline;
 

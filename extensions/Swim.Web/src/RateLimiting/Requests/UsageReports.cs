@@ -39,7 +39,7 @@ internal sealed class UsageReports(
 
         if (owner == roster.Self)
         {
-            if (Take(key) is { } usage)
+            if (Drain(key) is { } usage)
             {
                 counts.Add(usage, Now);
             }
@@ -65,7 +65,7 @@ internal sealed class UsageReports(
     }
 
     /// <summary>Returns what the owner must know of a key, which counts as reported from now on.</summary>
-    public PermitUse? Take(LocalKey key)
+    public PermitUse? Drain(LocalKey key)
     {
         if (key.Rule.Kind == LimitKind.Concurrency)
         {

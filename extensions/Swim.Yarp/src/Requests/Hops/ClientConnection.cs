@@ -28,17 +28,18 @@ internal sealed record ClientConnection(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayForward { get; init; }
 
-    /// <summary>What <see cref="ConnectionMarks"/> has found on the client's connection; null from an earlier release.</summary>
+    /// <summary>What <see cref="CarriedFeatures"/> has found on the client's connection; null from an earlier release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public Dictionary<string, ConnectionMark?>? Marks { get; init; }
+    [JsonPropertyName("Marks")]
+    public Dictionary<string, CarriedFeature?>? Carried { get; init; }
 
     [JsonIgnore]
     public IPEndPoint? LocalEndPoint => IPEndPoint.TryParse(Local ?? "", out var local) ? local : null;
 
     /// <summary>Removes the header from a request. Returns null if the hop is from an earlier release, which sends none.</summary>
     /// <exception cref="JsonException">The header is signed, but has another form.</exception>
-    public static ClientConnection? Take(HttpRequest request, Hop hop, HopSigner signer) =>
-        Header.Take(request, hop, signer) is { } text
+    public static ClientConnection? Extract(HttpRequest request, Hop hop, HopSigner signer) =>
+        Header.Extract(request, hop, signer) is { } text
             ? JsonSerializer.Deserialize(text, ClientConnectionJson.Default.ClientConnection)
             : null;
 

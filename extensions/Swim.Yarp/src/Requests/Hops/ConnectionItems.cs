@@ -5,7 +5,7 @@ namespace Swim.Yarp;
 
 /// <summary>
 /// The items of a client's connection, for one forwarded request. Those of the connection between the instances would give the request that
-/// connection's rights, such as the mark of an internal network, or the login that Windows authentication has kept for an earlier client.
+/// connection's rights, such as the flag of an internal network, or the login that Windows authentication has kept for an earlier client.
 /// </summary>
 internal sealed class ConnectionItems : IConnectionItemsFeature
 {

@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Carries <see cref="RequestMarks"/> beside a hop: <c>Swim-Counted: KEY... SIGNATURE</c>.</summary>
+/// <summary>Carries <see cref="RequestFlags"/> beside a hop: <c>Swim-Counted: KEY... SIGNATURE</c>.</summary>
 internal static class CountedHeader
 {
     public const string Name = "Swim-Counted";
@@ -15,7 +15,7 @@ internal static class CountedHeader
 
     public static void Write(HttpRequestMessage request, HttpContext context, Hop hop, HopSigner signer)
     {
-        if (context.Features.Get<RequestMarks>() is { Here.Count: > 0 } counted)
+        if (context.Features.Get<RequestFlags>() is { Here.Count: > 0 } counted)
         {
             Header.Write(request, string.Join(' ', counted.Here.Take(MaxKeys)), hop, signer);
         }
@@ -24,7 +24,7 @@ internal static class CountedHeader
     /// <summary>Makes the header a feature of the request if the sender of the hop has signed it.</summary>
     public static void Read(HttpContext context, Hop hop, HopSigner signer)
     {
-        if (Header.Take(context.Request, hop, signer) is not { } text)
+        if (Header.Extract(context.Request, hop, signer) is not { } text)
         {
             return;
         }
@@ -34,6 +34,6 @@ internal static class CountedHeader
             word =>
                 ulong.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var key) ? key : 0
         );
-        context.Features.Set(new RequestMarks { Elsewhere = keys });
+        context.Features.Set(new RequestFlags { Elsewhere = keys });
     }
 }

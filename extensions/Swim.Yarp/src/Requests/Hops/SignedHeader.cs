@@ -18,7 +18,7 @@ internal sealed class SignedHeader(string name)
     }
 
     /// <summary>Removes the header from a request. Returns its text if the sender of the hop has signed it, and otherwise null.</summary>
-    public string? Take(HttpRequest request, Hop hop, HopSigner signer)
+    public string? Extract(HttpRequest request, Hop hop, HopSigner signer)
     {
         if (!request.Headers.Remove(name, out var values))
         {

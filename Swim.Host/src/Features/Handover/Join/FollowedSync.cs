@@ -1,0 +1,102 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>
+/// R17.7: follows one sync of a joining member, and decides whether it has named every item of the peer.
+/// <para>
+/// The end of the core's sync does not show that. A late packet of an earlier sync can end it, so only packets without a gap between them count.
+/// And by datagram the peer skips an item that is longer than the packet which has asked for it (R18.4). So after such a sync this class asks for
+/// all places once more, with requests of full length. The core of any release answers them.
+/// </para>
+/// </summary>
+internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, NodeIdentity peer)
+{
+    private const int MaxSends = 10;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(100);
+
+    private Stage _stage;
+    private bool _hasUsedDatagrams;
+
+    // The first place of which no packet has told yet.
+    private uint _next;
+    private HandoverTime _askAt;
+    private int _sends;
+
+    private enum Stage
+    {
+        Syncing,
+        Rereading,
+        Complete,
+        Failed,
+    }
+
+    public NodeIdentity Peer => peer;
+
+    public HandoverTime BeganAt { get; } = clock.Now;
+
+    public bool IsRunning => _stage < Stage.Complete;
+
+    public bool IsComplete => _stage == Stage.Complete;
+
+    /// <summary>
+    /// The place from which it asks. That is one too early, so that the answer differs from those to the core. A request cannot name the very
+    /// first place, and an answer from the last ones would look like the confirmation of an earlier release.
+    /// </summary>
+    private uint Asked => Math.Clamp(_next, 2, HandoverSender.LastPlaces) - 1;
+
+    /// <summary>Notes a <c>SyncRecords</c> of the peer.</summary>
+    public void OnRecords(SyncPart? part, PacketChannel channel)
+    {
+        var isOfStage =
+            _stage == Stage.Rereading
+                ? part?.First == Asked
+                : _stage == Stage.Syncing && part?.First <= _next;
+
+        if (part is not { Ranges.Length: > 0 } || !isOfStage)
+        {
+            return;
+        }
+
+        _hasUsedDatagrams |= channel == PacketChannel.Datagram;
+        var next = SyncPart.NextFrom(part.Ranges, part.Last + 1UL);
+
+        if (next.IsNone)
+        {
+            _stage = _stage == Stage.Syncing && _hasUsedDatagrams ? Stage.Rereading : Stage.Complete;
+            MoveTo(0);
+        }
+        else if (next.Value > _next)
+        {
+            MoveTo(next.Value);
+        }
+    }
+
+    /// <summary>Notes that the core no longer syncs with the peer.</summary>
+    public void NoteEndOfCore() => _stage = _stage == Stage.Syncing ? Stage.Failed : _stage;
+
+    public void Advance()
+    {
+        if (_stage != Stage.Rereading || !clock.HasReached(_askAt))
+        {
+            return;
+        }
+
+        if (_sends++ == MaxSends)
+        {
+            _stage = Stage.Failed;
+            return;
+        }
+
+        _askAt = clock.After(Timeout);
+        sender.AskForPlaces(peer, Asked);
+    }
+
+    private void MoveTo(uint place)
+    {
+        _next = place;
+        _askAt = default;
+        _sends = 0;
+    }
+}

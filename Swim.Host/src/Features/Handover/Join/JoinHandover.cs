@@ -1,0 +1,179 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>
+/// R17.7: takes a member from <see cref="LifeStage.Fetching"/> to <see cref="LifeStage.Ready"/>, and ends the wait of its writes (R16.4). A
+/// <see cref="StateFetch"/> does the work. Writes wait for three probe periods. A member that may lack values stays Fetching while they keep
+/// arriving, and for <c>AloneAfter</c> beyond that, because an orchestrator stops the old instances when it is ready. It does not wait for
+/// what cannot come.
+/// </summary>
+/// <param name="createFetch">Gets whether the member has been ready before.</param>
+internal sealed class JoinHandover(
+    HostedMember member,
+    HandoverClock clock,
+    MetadataDoubt doubt,
+    Func<bool, StateFetch> createFetch
+) : Feature
+{
+    /// <summary>The probe periods for a seed to answer, and as many for the states. After that a write is one in a partition.</summary>
+    public const int WriteWaitPeriods = 3;
+
+    // Long probe periods make no seed answer later.
+    private static readonly TimeSpan MaxWaitForSeed = TimeSpan.FromSeconds(3);
+
+    // No event tells that the core has given a sync up.
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
+
+    private StateFetch? _fetch;
+    private volatile bool _awaitsSync;
+    private bool _wasReady;
+    private long _beganAt;
+    private HandoverTime _readyAt;
+
+    public override bool IsPolled => _fetch is not null;
+
+    public TimeSpan ReadyFor => clock.GetElapsedTime(_readyAt);
+
+    /// <summary>Whether the member is fetching, and may lack even short values. Any thread may read it.</summary>
+    public bool AwaitsSync => _awaitsSync;
+
+    private TimeSpan Period => member.Options.Config.ProbePeriod;
+
+    public override void Start()
+    {
+        TimeSpan[] limits = [WriteWaitPeriods * Period, MaxWaitForSeed, member.Options.AloneAfter];
+        DueAt = member.Life.Now.HoldsWrites ? member.Clock.After(limits.Min()) : MemberClock.Never;
+    }
+
+    /// <summary>Writes cannot run in the middle of a step, so a member that has nothing to fetch releases them in its next tick.</summary>
+    public override void LifeChanged(Life before, Life after)
+    {
+        _wasReady |= before.Stage == LifeStage.Ready;
+
+        if (after.IsFetching && !before.IsFetching)
+        {
+            Begin();
+        }
+        else if ((after.IsDefunct && !before.IsDefunct) || (after.HoldsWrites && after.Stage != before.Stage))
+        {
+            DueAt = 0;
+        }
+    }
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (occurred.Kind == SwimEventKind.MemberDown)
+        {
+            _fetch?.Sources.NoteDown(occurred.Identity);
+        }
+    }
+
+    public override void Delivered(SharedItem<NodeIdentity> item) => _fetch?.NoteArrived(item);
+
+    public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
+    {
+        if (_fetch is not { } fetch)
+        {
+            return;
+        }
+
+        if (channel == PacketChannel.Stream)
+        {
+            fetch.NoteStream();
+        }
+
+        fetch.FollowSync();
+        DueAt = 0;
+    }
+
+    public void NoteOffered(Packet<NodeIdentity> packet) => _fetch?.NoteOffered(packet);
+
+    public void NoteSign(NodeIdentity leaver, LeaverSign sign) => _fetch?.Sources.NoteSign(leaver, sign);
+
+    public void OnReply(HandoverReply reply) => _fetch?.OnReply(reply);
+
+    public override void Tick()
+    {
+        if (_fetch is not { } fetch)
+        {
+            member.Life.ReleaseWrites();
+            return;
+        }
+
+        var waited = member.Clock.GetElapsedTime(_beganAt);
+        _awaitsSync = fetch.AwaitsSync;
+
+        if (!member.Life.Now.IsFetching)
+        {
+            doubt.End();
+            End(missing: null);
+        }
+        else if (fetch.TryComplete())
+        {
+            doubt.End();
+            End(fetch.DescribeMissing(hasGivenUp: false));
+        }
+        else if (waited < WriteWaitPeriods * Period)
+        {
+            DueAt = member.Clock.After(Pace);
+        }
+        else
+        {
+            WaitLongerOrGiveUp(fetch);
+        }
+    }
+
+    /// <summary><c>AloneAfter</c> is the time for what may still come, so a longer setting does not prolong the wait for exhausted sources.</summary>
+    private void WaitLongerOrGiveUp(StateFetch fetch)
+    {
+        var waits = fetch.StalledFor < Period;
+
+        if (!waits && fetch.MayLackValues && fetch.StalledFor < member.Options.AloneAfter)
+        {
+            var areExhausted = fetch.AreSourcesExhausted();
+            fetch.Sources.CheckPorts(areExhausted ? fetch.Sources.Former : []);
+            waits = !areExhausted || fetch.Sources.Former.Any();
+        }
+
+        if (waits)
+        {
+            DueAt = member.Clock.After(Pace);
+            member.Life.ReleaseWrites();
+        }
+        else
+        {
+            End(fetch.DescribeMissing(hasGivenUp: true));
+        }
+    }
+
+    private void Begin()
+    {
+        _fetch = createFetch(_wasReady);
+        _awaitsSync = true;
+        _beganAt = member.Clock.Now;
+        doubt.Begin();
+        DueAt = 0;
+    }
+
+    /// <param name="missing">What the member lacks; null for nothing.</param>
+    private void End(string? missing)
+    {
+        if (missing is not null)
+        {
+            var waited = member.Clock.GetElapsedTime(_beganAt);
+            Log.JoinIncomplete(member.Logger, TimeSpan.FromSeconds(Math.Round(waited.TotalSeconds)), missing);
+        }
+
+        _readyAt = clock.Now;
+        _fetch = null;
+        _awaitsSync = false;
+
+        if (member.Life.Now.IsFetching)
+        {
+            member.Life.Become(LifeStage.Ready);
+        }
+
+        member.Life.ReleaseWrites();
+    }
+}

@@ -1,0 +1,62 @@
+namespace Swim.Host;
+
+/// <summary>Whether a member may become the first ready member of a cluster in which no member is ready.</summary>
+internal enum NewClusterVerdict
+{
+    NotFirst,
+
+    /// <summary>A member that is no longer active may still bring items.</summary>
+    AwaitsFormerSources,
+
+    /// <summary>A silent seed may be a ready member that is paused.</summary>
+    AwaitsSeeds,
+
+    /// <summary>The wait for silent seeds is over, because they may not exist yet.</summary>
+    FirstDespiteSeeds,
+    First,
+}
+
+/// <summary>R17.7: decides which member of a new cluster becomes ready first. It only reads, and <see cref="StateFetch"/> acts on its verdict.</summary>
+/// <param name="waited">How long the member has been fetching.</param>
+internal sealed class NewClusterRule(
+    HostedMember member,
+    StateSources sources,
+    AskedSeeds seeds,
+    TimeSpan waited
+)
+{
+    /// <summary>The first row that matches decides.</summary>
+    public NewClusterVerdict Verdict =>
+        this switch
+        {
+            { KnowsReadyMember: true } or { IsOldestOtherFetching: false } => NewClusterVerdict.NotFirst,
+            { HasHandover: false, IsOldest: false } => NewClusterVerdict.NotFirst,
+            { HasWaitedForAnswers: false, HaveAllAnswered: false } => NewClusterVerdict.NotFirst,
+            { HasFormerSources: true } => NewClusterVerdict.AwaitsFormerSources,
+            { HasHandover: true } or { SilentSeeds: [] } => NewClusterVerdict.First,
+            { HasWaitedForSeeds: false } => NewClusterVerdict.AwaitsSeeds,
+            _ => NewClusterVerdict.FirstDespiteSeeds,
+        };
+
+    /// <summary>The seeds that have not answered, and whose ports were not found closed.</summary>
+    public List<NodeIdentity> SilentSeeds => [.. seeds.Addresses.Where(IsSilent)];
+
+    private bool KnowsReadyMember => sources.Ready.Any();
+    private bool IsOldestOtherFetching => sources.FindOldest() is { } oldest && sources.IsFetching(oldest);
+    private bool IsOldest => sources.FindOldest() is { } oldest && member.Identity.IsOlderThan(oldest);
+    private bool HasHandover => sources.HasHandover;
+    private bool HasFormerSources => sources.Former.Any();
+
+    // A seed or a member that has not answered yet may be ready, even if its clock makes it look younger.
+    private bool HasWaitedForAnswers => waited >= member.Options.Config.ProbeRtt / 2;
+    private bool HaveAllAnswered =>
+        seeds.AreComplete && seeds.Addresses.All(member.IsActive) && sources.AreAllFetching;
+    private bool HasWaitedForSeeds =>
+        waited >= JoinHandover.WriteWaitPeriods * member.Options.Config.ProbePeriod;
+
+    private bool IsSilent(NodeIdentity seed) =>
+        member.Networks.Allows(seed)
+        && !member.Snapshot.TryGetMember(seed, out _)
+        && !(member.Aliases.IsAlias(seed) && member.Aliases.AreExplored)
+        && !sources.HasEnded(seed);
+}

@@ -1,0 +1,304 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>
+/// R17.7: gets a joining member all items of a member that is ready.
+/// <para>
+/// The core syncs with the first member that answers, which may be joining itself. A sync counts if it began when its peer was ready, and if
+/// all members are new, for the oldest. That sync fixes what this member must have, so later writes do not prolong the wait. The fetch is complete
+/// once the contents of its notices and the ages of the values have arrived. Further syncs ask for the contents that did not,
+/// and so does <see cref="MissingItems"/> in datagrams.
+/// </para>
+/// </summary>
+/// <param name="wasReady">Whether this member has been ready before.</param>
+internal sealed class StateFetch(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverClock clock,
+    ContentRequests contents,
+    MissingItems missing,
+    ILifetimes lifetimes,
+    Func<AskedSeeds> seeds,
+    bool wasReady
+)
+{
+    // Other contents of the same peer may keep arriving, and hide that one request was lost.
+    private const int PeriodsOfLostRequest = 8;
+
+    // A sync falls back to datagrams within four probe periods (R16.3), so a member that lets twice that time pass has its syncs off.
+    private const int PeriodsWithoutSync = 8;
+
+    // So many joining members stand in for the ready ones, if none is left.
+    private const int MaxFetchingSources = 4;
+
+    private readonly HandoverTime _beganAt = clock.Now;
+    private readonly ulong _beganAtVersion = member.Clock.Generation;
+    private long _advancedAt = member.Clock.Now;
+    private FollowedSync? _latest;
+    private Transfer? _ages;
+    private HandoverTime _retryAt;
+    private int _attempts;
+    private bool _hasHeardSync;
+    private bool _hasSyncThatCounts;
+    private bool _hadItemsOfReady;
+
+    // A seed that was still silent when this member took the cluster for a new one.
+    private NodeIdentity? _silentSeed;
+
+    public StateSources Sources { get; } = new(member, sender, clock, missing, wasReady);
+
+    /// <summary>How long nothing has arrived that the fetch needs.</summary>
+    public TimeSpan StalledFor => member.Clock.GetElapsedTime(_advancedAt);
+
+    /// <summary>Whether values may be missing, and not only tags or ages.</summary>
+    public bool MayLackValues => missing.HasValues || AwaitsSync;
+
+    /// <summary>Whether even short values may be missing.</summary>
+    public bool AwaitsSync => !(_hasSyncThatCounts || _hadItemsOfReady);
+
+    /// <summary>The members from which it expects what is missing.</summary>
+    private IEnumerable<NodeIdentity> Expected =>
+        _hasSyncThatCounts && Sources.AreAllFetching
+            ? Sources.Fetching.Take(MaxFetchingSources)
+            : Sources.Ready;
+
+    public void OnReply(HandoverReply reply)
+    {
+        if (_ages?.TryAccept(reply) == true)
+        {
+            NoteProgress();
+        }
+        else if (!missing.TryAccept(reply))
+        {
+            Sources.OnReply(reply);
+        }
+    }
+
+    /// <summary>Notes that the present packet came over a stream. If it has advanced the fetch, that stream is preferred, because it is faster than pieces.</summary>
+    public void NoteStream()
+    {
+        if (StalledFor == TimeSpan.Zero)
+        {
+            missing.PostponePieces(PeriodsOfLostRequest * member.Options.Config.ProbePeriod);
+        }
+    }
+
+    /// <summary>Notes a packet of a sync or of a handover, before the core takes it.</summary>
+    public void NoteOffered(Packet<NodeIdentity> packet)
+    {
+        _hasHeardSync |= packet.Header.Kind == MessageKind.SyncRecords;
+
+        if (
+            packet.Header.Kind == MessageKind.SyncRecords
+            && _latest?.Peer == packet.Header.Source
+            && Sources.IsActive(_latest.Peer)
+        )
+        {
+            _latest.OnRecords(packet.Sync, packet.Channel);
+        }
+
+        if (_hasSyncThatCounts)
+        {
+            return;
+        }
+
+        foreach (var item in packet.Items)
+        {
+            if (
+                missing.Add(item)
+                || (
+                    item is { Kind: SharedItemKind.State, IsNotice: false }
+                    && member.Snapshot.Data.Lacks(item)
+                )
+            )
+            {
+                NoteProgress();
+            }
+        }
+    }
+
+    /// <summary>While all active members are joining, the older values come by gossip from the one that gets a handover.</summary>
+    public void NoteArrived(SharedItem<NodeIdentity> item)
+    {
+        var isOlder = item.Kind == SharedItemKind.State && item.Version < _beganAtVersion;
+
+        if (missing.Remove(item) || (isOlder && !_hasSyncThatCounts))
+        {
+            NoteProgress();
+        }
+    }
+
+    /// <summary>Notes that a sync of the core has begun, or has ended before it was complete.</summary>
+    public void FollowSync()
+    {
+        var isSyncing = member.Snapshot.TryGetSyncPeer(out var peer);
+
+        if (!isSyncing || peer != _latest?.Peer)
+        {
+            _latest?.NoteEndOfCore();
+        }
+
+        if (!_hasSyncThatCounts && _latest is { IsComplete: true } complete)
+        {
+            JudgeSync(complete);
+        }
+
+        // The core begins further syncs by itself while contents are missing.
+        if (isSyncing && (_hasSyncThatCounts ? _latest?.Peer != peer : _latest?.IsRunning != true))
+        {
+            _latest = new(sender, clock, peer);
+        }
+    }
+
+    /// <summary>Takes the next step, and returns whether the member has all that it can get.</summary>
+    public bool TryComplete()
+    {
+        FollowSync();
+        _hadItemsOfReady = _hadItemsOfReady || Sources.HasItemsOfReady;
+
+        // A member without streams cannot get long contents.
+        if (_hasSyncThatCounts && !(missing.Any && member.Options.Streams))
+        {
+            return TryCompareAges();
+        }
+
+        if (_hasSyncThatCounts)
+        {
+            missing.AskForPieces(Expected);
+        }
+        else
+        {
+            _latest?.Advance();
+        }
+
+        if (MayLackValues && StalledFor >= member.Options.Config.ProbeRtt)
+        {
+            Sources.Poll(Expected);
+        }
+
+        Sources.Ask(_latest?.Peer, needsAlternatives: _attempts > 1);
+        SyncAgain();
+
+        if (member.Snapshot.Members.Count > 0)
+        {
+            return false;
+        }
+
+        // A member of an earlier release that has left gets a moment to begin its handover.
+        Sources.CheckPorts(Sources.Former);
+        return !Sources.Former.Any() && (Sources.HasHandover || StalledFor >= member.Options.Config.ProbeRtt);
+    }
+
+    /// <summary>
+    /// Returns whether the active sources keep answering, and have nothing more to give. A path that loses long datagrams can hide a sync,
+    /// so the absence of a sync counts only where TCP passes.
+    /// </summary>
+    public bool AreSourcesExhausted()
+    {
+        var sources = Expected.ToList();
+        var periods = _hasHeardSync ? JoinHandover.WriteWaitPeriods : PeriodsWithoutSync;
+        var timeout = periods * member.Options.Config.ProbePeriod;
+        return StalledFor >= timeout
+            && (
+                _hasHeardSync
+                    ? sources.TrueForAll(missing.HasAllOf)
+                    : !sources.Exists(member.Paths.FailsToDial)
+            )
+            && sources.Count > 0
+            && sources.TrueForAll(source => Sources.HasAnsweredFor(source, timeout));
+    }
+
+    /// <summary>Says what is missing at the end of the fetch, as a sentence for the log; null if there is no sign of a gap.</summary>
+    /// <param name="hasGivenUp">Whether a source may still exist.</param>
+    public string? DescribeMissing(bool hasGivenUp)
+    {
+        var mayLackAny = AwaitsSync && !Sources.HasHandover && (hasGivenUp || Sources.HasLostItems);
+        return (missing.Describe(), mayLackAny, _silentSeed) switch
+        {
+            ({ } known, _, _) => known,
+            (_, true, _) => "No sync with a ready member has completed, so any value may be missing",
+            (_, _, { } seed) =>
+                $"All members that have answered are new, and the silent seed {seed.EndPoint} may have values",
+            _ => null,
+        };
+    }
+
+    private void NoteProgress() => _advancedAt = member.Clock.Now;
+
+    /// <summary>Decides whether the latest sync counts, and checks the ports of the processes for which that decision waits.</summary>
+    private void JudgeSync(FollowedSync sync)
+    {
+        _hasSyncThatCounts = Sources.WasReadyAt(sync.Peer, sync.BeganAt);
+
+        if (!Sources.IsFetching(sync.Peer))
+        {
+            return;
+        }
+
+        var rule = new NewClusterRule(member, Sources, seeds(), clock.GetElapsedTime(_beganAt));
+        var verdict = rule.Verdict;
+        _hasSyncThatCounts = verdict is NewClusterVerdict.First or NewClusterVerdict.FirstDespiteSeeds;
+        _silentSeed = verdict == NewClusterVerdict.FirstDespiteSeeds ? rule.SilentSeeds[0] : null;
+        Sources.CheckPorts(
+            verdict switch
+            {
+                NewClusterVerdict.AwaitsFormerSources => Sources.Former,
+                NewClusterVerdict.AwaitsSeeds or NewClusterVerdict.FirstDespiteSeeds => rule.SilentSeeds,
+                _ => [],
+            }
+        );
+    }
+
+    private bool TryCompareAges()
+    {
+        if (_ages is null || !Sources.IsActive(_ages.Peer))
+        {
+            if (Sources.Ready.Concat(Sources.Fetching).Cast<NodeIdentity?>().FirstOrDefault() is not { } peer)
+            {
+                return true;
+            }
+
+            _ages = new Transfer(member, sender, clock, peer);
+            _ages.AddAges(lifetimes, member.Snapshot.Data.Items);
+        }
+
+        _ages.Advance();
+        return _ages.IsDone;
+    }
+
+    private void SyncAgain()
+    {
+        var isBusy =
+            _latest is { } latest
+            && Sources.IsActive(latest.Peer)
+            && (
+                (_hasSyncThatCounts ? member.Snapshot.TryGetSyncPeer(out _) : latest.IsRunning)
+                || AreContentsOnTheirWay(latest.Peer)
+            );
+        var hasFailed = _hasSyncThatCounts || _latest is { IsRunning: false, IsComplete: false };
+
+        if (isBusy || (hasFailed && !clock.HasReached(_retryAt)) || ChoosePeer() is not { } peer)
+        {
+            return;
+        }
+
+        _attempts++;
+        _retryAt = clock.After(member.Options.Config.ProbeRtt);
+        _latest = new(sender, clock, peer);
+        member.Instance.SyncWith(peer, member.Runtime);
+    }
+
+    private bool AreContentsOnTheirWay(NodeIdentity peer) =>
+        contents.CountOf(peer) > 0 && StalledFor < PeriodsOfLostRequest * member.Options.Config.ProbePeriod;
+
+    /// <summary>The ready members take turns. Without one, a sync with a joining member brings the members that it knows.</summary>
+    private NodeIdentity? ChoosePeer()
+    {
+        var knowsMembers = _latest is { IsComplete: true } && Sources.IsActive(_latest.Peer) && !missing.Any;
+        var choices = Sources.Ready.ToList() is [_, ..] ready
+            ? ready
+            : [.. knowsMembers ? [] : Sources.Fetching];
+        return choices.Count == 0 ? null : choices[_attempts % choices.Count];
+    }
+}

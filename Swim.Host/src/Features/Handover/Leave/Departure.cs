@@ -1,0 +1,66 @@
+namespace Swim.Host;
+
+/// <summary>What the rounds of one leave share: the data that is still unconfirmed, and what is known of the members that could take it.</summary>
+internal sealed class Departure(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverClock clock,
+    UnconfirmedData data,
+    Func<AskedSeeds> seeds
+)
+{
+    // The members whose ports were found closed.
+    private readonly HashSet<NodeIdentity> _ended = [];
+
+    // The seeds of a member that has not joined yet may know it, although it does not know them.
+    private readonly bool _tellsSeeds = member.Life.Now.Stage < LifeStage.Ready;
+
+    private HandoverTime _advancedAt = clock.Now;
+
+    public UnconfirmedData Data => data;
+
+    public Refusals Refusals { get; } = new(data);
+
+    public HandoverClock Clock => clock;
+
+    /// <summary>How long no successor has confirmed anything. A pause of this member does not count.</summary>
+    public TimeSpan StalledFor => clock.GetElapsedTime(_advancedAt);
+
+    /// <summary>Whether the member had the cluster's state when it began to leave.</summary>
+    public bool WasReady { get; } = member.Life.Now.Stage == LifeStage.Ready;
+
+    /// <summary>Whether the member has left without ever meeting another.</summary>
+    public bool HasMetNobody { get; set; }
+
+    /// <summary>Whether the member cannot know that it is the last, because it has met nobody and could not ask its seeds.</summary>
+    public bool MayMissCluster => HasMetNobody && seeds().HaveFailed;
+
+    /// <summary>Whether a packet has come during the leave, or just before it.</summary>
+    public bool HasHeard { get; set; }
+
+    /// <summary>Whether members have gone without a leave, and their closed ports may as well be a firewall around this member.</summary>
+    public bool MayBeBlocked =>
+        !HasHeard
+        && member.Snapshot.MembershipState.Any(one =>
+            one.IsActive || DownMemberPolling.IsSilent(member, one)
+        );
+
+    /// <summary>The seeds that a search asks.</summary>
+    public AskedSeeds SeedsToTell => _tellsSeeds ? seeds() : AskedSeeds.None;
+
+    /// <summary>Notes a reply, and returns whether its sender had been taken for ended.</summary>
+    public bool NoteAlive(NodeIdentity other) => _ended.Remove(other);
+
+    public void NoteProgress() => _advancedAt = clock.Now;
+
+    /// <param name="question">Makes the request for a member.</param>
+    public SuccessorSearch CreateSearch(Func<NodeIdentity, HandoverRequest> question) =>
+        new(member, sender, clock, question, () => SeedsToTell, _ended);
+
+    public UnknownPeerSearch CreateUnknownPeerSearch(
+        IEnumerable<NodeIdentity> departed,
+        SuccessorSearch search
+    ) => new(member, sender, clock, seeds, departed, search);
+
+    public Transfer CreateTransfer(NodeIdentity successor) => new(member, sender, clock, successor);
+}

@@ -1,0 +1,213 @@
+namespace Swim.Host;
+
+/// <summary>How far a <see cref="HandoverRound"/> is. The last three states end it.</summary>
+internal enum RoundState
+{
+    /// <summary>It asks the known members whether they stay.</summary>
+    Searching,
+
+    /// <summary>It also asks addresses at which a process may run, because no known member has answered.</summary>
+    SearchingUnknownPeers,
+
+    /// <summary>A successor confirms one request after another.</summary>
+    Transferring,
+
+    /// <summary>A successor has confirmed all.</summary>
+    Confirmed,
+
+    /// <summary>No member needs a handover.</summary>
+    Needless,
+
+    /// <summary>It has made no progress for its whole time, or the members that may stay cannot take the data.</summary>
+    GivenUp,
+}
+
+/// <summary>
+/// One attempt of a leaving member to find a successor, and to transfer its unconfirmed data there. If the successor falls silent, the round tries a
+/// further one. It keeps the stalled transfer, because a link may be only slow, and a transfer that began anew each time would never end.
+/// </summary>
+internal abstract class HandoverRound
+{
+    // If so many successors stall, the fault is likely to be this member's own. Each of them confirms something, which prolongs the stop.
+    private const int MaxAttempts = 3;
+
+    // On a slow link a request can wait behind a megabyte of contents that the successor has asked for. A stream gives up after this time too.
+    private static readonly TimeSpan MaxQueueTime = TimeSpan.FromSeconds(10);
+
+    private readonly List<Attempt> _attempts = [];
+
+    protected HandoverRound(HostedMember member, Departure departure)
+    {
+        Member = member;
+        Departure = departure;
+        Search = departure.CreateSearch(QuestionFor);
+    }
+
+    public RoundState State { get; private set; }
+
+    public bool IsOver => State >= RoundState.Confirmed;
+
+    /// <summary>Whether a transfer has begun, and its successor may still stay.</summary>
+    public bool HasSuccessor => _attempts.Count > 0;
+
+    protected HostedMember Member { get; }
+    protected Departure Departure { get; }
+    protected SuccessorSearch Search { get; }
+    protected UnconfirmedData Data => Departure.Data;
+    protected StopTimes Times => new(Member.Options.LeaveTimeout);
+    protected TimeSpan AnswerTimeout => Times.AnswerTimeout(Member.Options.Config.ProbeRtt);
+
+    /// <summary>Data that was written before the first lookup of the seeds has ended waits for that lookup.</summary>
+    protected bool HasAskedAll => Search.IsExhausted && (Departure.SeedsToTell.AreComplete || !Data.Any);
+
+    protected bool IsSuccessorAnswering => _attempts.Exists(one => IsReachable(one, 2 * Times.Stall));
+
+    /// <summary>Whether nothing was confirmed for the time of a handover, and no request may still be waiting in a stream.</summary>
+    protected bool HasStalled =>
+        Departure.StalledFor >= Times.Handover
+        && !(
+            Departure.StalledFor < MaxQueueTime && _attempts.Exists(one => IsReachable(one, Times.Handover))
+        );
+
+    protected abstract bool IsOutOfTime { get; }
+
+    /// <summary>Makes the request by which the search asks a member whether it stays.</summary>
+    public abstract HandoverRequest QuestionFor(NodeIdentity other);
+
+    public virtual void OnReply(HandoverReply reply)
+    {
+        Search.OnReply(reply);
+        Departure.Refusals.OnReply(reply, Search);
+
+        var attempt = _attempts.Find(one => one.Requests.Peer == reply.Sender);
+        attempt?.HeardAt = Departure.Clock.Now;
+
+        if (attempt?.Requests.TryAccept(reply) != true)
+        {
+            return;
+        }
+
+        if (reply.Role == HandoverRole.Left)
+        {
+            Search.Note(reply);
+        }
+        else
+        {
+            Departure.NoteProgress();
+        }
+    }
+
+    public void Advance()
+    {
+        _attempts.RemoveAll(one => Search.HasFoundGone(one.Requests.Peer));
+        var advancing = _attempts.Find(one => !IsStalled(one)) ?? TryBeginTransfer();
+        State = advancing switch
+        {
+            _ when IsOutOfTime => RoundState.GivenUp,
+            null => ContinueStalled() ?? ContinueSearch(),
+            _ => Continue(advancing) ?? RoundState.Transferring,
+        };
+    }
+
+    /// <summary>Whether the sender of this reply can take the data in this round.</summary>
+    protected abstract bool IsAble(HandoverReply reply);
+
+    /// <summary>Adds to a transfer what the successor may lack.</summary>
+    protected abstract void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor);
+
+    /// <summary>Takes a step while no transfer advances, and returns the next state.</summary>
+    protected abstract RoundState ContinueSearch();
+
+    /// <summary>Returns the state that follows a complete transfer.</summary>
+    protected virtual RoundState AfterTransfer() => RoundState.Confirmed;
+
+    private bool IsStalled(Attempt attempt) =>
+        Departure.Clock.GetElapsedTime(attempt.Requests.AdvancedAt) >= Times.Stall;
+
+    private bool IsReachable(Attempt attempt, TimeSpan within) =>
+        Departure.Clock.GetElapsedTime(attempt.HeardAt) < within
+        && !Member.Paths.FailsToDial(attempt.Requests.Peer);
+
+    /// <summary>A ready member is preferred, because a joining member may not have found the rest of its cluster.</summary>
+    private Attempt? TryBeginTransfer()
+    {
+        // A second transfer would only take half of a slow link.
+        if (_attempts.Count == MaxAttempts || IsSuccessorAnswering)
+        {
+            return null;
+        }
+
+        var able = Search
+            .Found.Where(reply =>
+                IsAble(reply) && !_attempts.Exists(one => one.Requests.Peer == reply.Sender)
+            )
+            .OrderByDescending(reply => Data.Suits(reply.Sender))
+            .ToList();
+        var best = able.Find(reply => reply.Role != HandoverRole.Fetching && Data.Suits(reply.Sender));
+
+        if ((best ?? (Search.HasSettled ? able.FirstOrDefault() : null)) is not { } successor)
+        {
+            return null;
+        }
+
+        var attempt = new Attempt(Departure.CreateTransfer(successor.Sender), Member.Snapshot.Data);
+        Load(attempt.Requests, attempt.Data, successor);
+        attempt.HeardAt = Departure.Clock.Now;
+        _attempts.Add(attempt);
+        Departure.NoteProgress();
+        return attempt;
+    }
+
+    /// <summary>Repeats the requests of the stalled transfers, and has the search find out whether their successors have ended.</summary>
+    private RoundState? ContinueStalled()
+    {
+        foreach (var attempt in _attempts.ToList())
+        {
+            if (Continue(attempt) is { } state)
+            {
+                return state;
+            }
+
+            if (Departure.Clock.HasReached(attempt.DoubtAt))
+            {
+                attempt.DoubtAt = Departure.Clock.After(Times.Stall);
+                Search.Doubt(attempt.Requests.Peer);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the next state if the transfer is complete.</summary>
+    private RoundState? Continue(Attempt attempt)
+    {
+        attempt.Requests.Advance();
+
+        if (!attempt.Requests.IsDone)
+        {
+            return null;
+        }
+
+        if (attempt.Requests.Omitted is [var item, ..])
+        {
+            Log.ItemNeedsStream(Member.Logger, item.Kind, PrintableText.Of(item.Key), item.Length);
+        }
+
+        if (Data.DescribeDropped() is { } dropped)
+        {
+            Log.DataNotHandedOver(Member.Logger, dropped);
+        }
+
+        Data.Confirm(attempt.Data);
+        _attempts.Clear();
+        return AfterTransfer();
+    }
+
+    /// <param name="Data">The snapshot that the transfer hands over.</param>
+    private sealed record Attempt(Transfer Requests, SharedData<NodeIdentity> Data)
+    {
+        public HandoverTime HeardAt { get; set; }
+
+        public HandoverTime DoubtAt { get; set; }
+    }
+}

@@ -1,0 +1,359 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R17.8: leaves the cluster, and hands over to a member that stays. This class begins one round after another:
+/// <list type="number">
+/// <item>A member with data begins with a <see cref="RoundBeforeLeave"/>, for members of earlier releases.</item>
+/// <item>The <see cref="LeaveRound"/> after the leave hands over the leave itself, the recent leaves of others, and all data.</item>
+/// <item>While the application stops, a further <see cref="LeaveRound"/> follows each of its writes.</item>
+/// <item>If a round fails meanwhile, further ones follow, because they cost the stop no time. The log names the data only when the stop ends.</item>
+/// </list>
+/// </summary>
+internal sealed class LeaveHandover(
+    HostedMember member,
+    HandoverSender sender,
+    RecentLeaves leaves,
+    RecentChanges changes,
+    Func<Departure> createDeparture
+) : Feature
+{
+    // A successor that leaves too needs to know the newest members, which may be the only ones that stay.
+    private const int NamedNewcomers = 4;
+
+    // Members that run foca confirm nothing, so custom broadcasts are only sent this often before the leave.
+    private const int BlindBroadcasts = 8;
+
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(5);
+
+    private Departure? _departure;
+    private volatile HandoverRound? _round;
+
+    // Whether a round has failed, and the member waits to repeat it or is repeating it. A repetition does not delay the end of a stop.
+    private bool _isRetrying;
+    private long _retryAt;
+    private long? _heardAt;
+    private int _steps;
+    private Action? _left;
+    private Action? _done;
+
+    public override bool IsPolled => HasRound;
+
+    /// <summary>Whether a round is in progress. Any thread may read it.</summary>
+    public bool HasRound => _round is not null;
+
+    /// <summary>Counts the steps of its rounds, which show that the loop works. Any thread may read it.</summary>
+    public int Steps => Volatile.Read(ref _steps);
+
+    /// <summary>Whether the member had the cluster's state when it began to leave.</summary>
+    public bool WasReady => _departure?.WasReady == true;
+
+    /// <summary>Begins to leave, unless the member has begun already.</summary>
+    /// <param name="isStopping">Whether the application stops, and may still write until <see cref="MemberLife.EndStop"/>.</param>
+    public void Begin(bool isStopping)
+    {
+        if (member.Life.Now.Stage >= LifeStage.Left || _round is not null)
+        {
+            return;
+        }
+
+        if (isStopping && !member.Guard.IsOff)
+        {
+            member.Life.BeginStop();
+        }
+
+        _departure = createDeparture();
+        _departure.HasHeard = member.Clock.Now - _heardAt < member.Options.Config.ProbeRtt.Ticks;
+
+        if (member.Options.Config.Syncs && _departure.Data.Any)
+        {
+            SetRound(new RoundBeforeLeave(member, _departure));
+        }
+        else
+        {
+            Leave(_departure);
+        }
+    }
+
+    /// <summary>Calls back once the leave is announced, or was given up.</summary>
+    public void WhenLeft(Action left)
+    {
+        _left += left;
+        CallBack();
+    }
+
+    /// <summary>Calls back once no round is in progress.</summary>
+    public void WhenDone(Action done)
+    {
+        _done += done;
+        CallBack();
+    }
+
+    /// <summary>Announces the leave now, if a round still delays it.</summary>
+    public void Hurry()
+    {
+        if (_round is RoundBeforeLeave)
+        {
+            Leave(_departure!);
+        }
+    }
+
+    /// <summary>Announces the leave now, unless that would end a transfer that no other member can take.</summary>
+    public void HurryUnlessNeeded()
+    {
+        if (_round is RoundBeforeLeave { IsNeeded: false })
+        {
+            Leave(_departure!);
+        }
+    }
+
+    /// <inheritdoc cref="UnconfirmedData.Adopt"/>
+    public void Adopt(SharedItem<NodeIdentity>[] items)
+    {
+        if (items.Length > 0)
+        {
+            _departure?.Data.Adopt(items);
+        }
+    }
+
+    public void OnReply(HandoverReply reply)
+    {
+        if (_departure?.NoteAlive(reply.Sender) == true && member.Life.Now.IsFinishing)
+        {
+            BeginLateRound();
+        }
+
+        _round?.OnReply(reply);
+    }
+
+    public void NoteRefusal(NodeIdentity other) => (_round as LeaveRound)?.NoteRefusal(other);
+
+    public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
+    {
+        _heardAt = member.Clock.Now;
+        _departure?.HasHeard = true;
+        DueAt = _round is null ? DueAt : 0;
+    }
+
+    /// <summary>A member that arrives while the last one stops can still get its data.</summary>
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (
+            occurred.Kind
+                is SwimEventKind.MemberUp
+                    or SwimEventKind.MemberRenamed
+                    or SwimEventKind.MemberRefuted
+            && member.Life.Now.IsFinishing
+        )
+        {
+            BeginLateRound();
+        }
+    }
+
+    public override void Noticed(Finding finding)
+    {
+        if (finding is Finding.WroteLate)
+        {
+            // A write after a failure gets the whole time of a round.
+            if (_isRetrying)
+            {
+                _isRetrying = false;
+                _departure!.NoteProgress();
+            }
+
+            BeginLateRound();
+        }
+    }
+
+    /// <summary>A member that rejoins keeps its items, so its handover ends. The end of a stop does not wait for a repetition that has found nobody.</summary>
+    public override void LifeChanged(Life before, Life after)
+    {
+        if (before.IsDefunct && after.Stage <= LifeStage.Ready)
+        {
+            _departure = null;
+            _isRetrying = false;
+            SetRound(null);
+        }
+        else if (before.IsFinishing && !after.IsFinishing && _isRetrying && _round?.HasSuccessor != true)
+        {
+            GiveUp(_departure!.Data);
+        }
+    }
+
+    public override void Tick()
+    {
+        if (_isRetrying && member.Clock.Now >= _retryAt)
+        {
+            BeginLateRound();
+        }
+
+        if (_round is { } round)
+        {
+            Interlocked.Increment(ref _steps);
+            var wasTransferring = round.State == RoundState.Transferring;
+            round.Advance();
+            DueAt = wasTransferring && round.State != RoundState.Transferring ? 0 : member.Clock.After(Pace);
+
+            if (round.IsOver)
+            {
+                Follow(round, _departure!);
+            }
+        }
+
+        DueAt = _round is null && _isRetrying ? Math.Min(DueAt, _retryAt) : DueAt;
+        CallBack();
+    }
+
+    public override void Stop()
+    {
+        if (_round is not null)
+        {
+            GiveUp(_departure!.Data);
+        }
+
+        CallBack();
+    }
+
+    private void Follow(HandoverRound ended, Departure departure)
+    {
+        if (ended is RoundBeforeLeave)
+        {
+            Leave(departure);
+        }
+        else if (ended.State == RoundState.GivenUp && member.Life.Now.IsFinishing && departure.Data.Any)
+        {
+            SetRound(null);
+            _isRetrying = true;
+            _retryAt = member.Clock.After(member.Options.Config.ProbeRtt);
+        }
+        else if (ended.State == RoundState.GivenUp)
+        {
+            GiveUp(departure.Data);
+        }
+        else
+        {
+            SetRound(null);
+            _isRetrying = false;
+
+            // The application may have written during the transfer.
+            if (ended.State == RoundState.Confirmed)
+            {
+                BeginLateRound();
+            }
+        }
+    }
+
+    private void CallBack()
+    {
+        if (_round is not RoundBeforeLeave)
+        {
+            _left?.Invoke();
+            _left = null;
+        }
+
+        if (_round is null)
+        {
+            _done?.Invoke();
+            _done = null;
+        }
+    }
+
+    private void Leave(Departure departure)
+    {
+        SetRound(null);
+        departure.HasMetNobody = member.Life.Now.HasMetNobody;
+        Announce();
+
+        if (!member.Snapshot.HasLeft || member.Guard.IsOff)
+        {
+            return;
+        }
+
+        var round = BeginRound(departure, isFirst: true);
+
+        // Members that have just left get no gossip, and may still look for a successor.
+        foreach (var other in leaves.Latest.Union(changes.Askers))
+        {
+            sender.Send(other, 0, round.QuestionFor(other));
+        }
+    }
+
+    private void Announce()
+    {
+        try
+        {
+            for (
+                var count = 0;
+                count < BlindBroadcasts
+                    && !member.Options.Config.Syncs
+                    && member.Snapshot.Data.Broadcasts.Any();
+                count++
+            )
+            {
+                member.Instance.Broadcast(member.Runtime);
+            }
+
+            member.Instance.LeaveCluster(member.Runtime);
+        }
+        catch (Exception exception)
+        {
+            // The application's filter of broadcasts runs in these steps.
+            Log.LeaveFailed(member.Logger, exception);
+        }
+    }
+
+    private void BeginLateRound()
+    {
+        if (_round is not null)
+        {
+            return;
+        }
+
+        if (_departure is { Data.Any: true } departure)
+        {
+            departure.NoteProgress();
+            BeginRound(departure, isFirst: _isRetrying && departure.Data.IsAll);
+        }
+        else
+        {
+            _isRetrying = false;
+        }
+    }
+
+    /// <param name="isFirst">Whether no successor has got the records of other members yet.</param>
+    private LeaveRound BeginRound(Departure departure, bool isFirst)
+    {
+        var alive = member.Snapshot.Members.Where(one => one.Status == MemberStatus.Alive);
+        var newest = alive.OrderByDescending(one => one.Identity.Generation).Take(NamedNewcomers);
+        var round = new LeaveRound(
+            member,
+            sender,
+            leaves,
+            departure,
+            isFirst ? [.. newest, .. leaves.All] : []
+        );
+        SetRound(round);
+        return round;
+    }
+
+    private void SetRound(HandoverRound? round)
+    {
+        _round = round;
+        DueAt = 0;
+    }
+
+    private void GiveUp(UnconfirmedData data)
+    {
+        if (data.Describe() is { } missing)
+        {
+            Log.DataNotHandedOver(member.Logger, missing);
+        }
+        else if (!data.Any)
+        {
+            Log.LeaveUnconfirmed(member.Logger);
+        }
+
+        data.Confirm(member.Snapshot.Data);
+        _isRetrying = false;
+        SetRound(null);
+    }
+}

@@ -1,0 +1,165 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R17.8: looks for members that have not left, to which a leaving member can hand over. It asks a few at once, and more for each that has left or
+/// ended and for each round of silence. So it needs few packets while most members stay, and few round trips while most leave.
+/// </summary>
+/// <param name="question">Makes the request for a member, which also tells it of the leave.</param>
+/// <param name="seeds">Reads the seeds that may know this member, although it does not know them.</param>
+/// <param name="ended">The members whose ports were found closed, by this search or an earlier one.</param>
+internal sealed class SuccessorSearch(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverClock clock,
+    Func<NodeIdentity, HandoverRequest> question,
+    Func<AskedSeeds> seeds,
+    HashSet<NodeIdentity> ended
+)
+{
+    /// <summary>How many members are asked first. In a small cluster that is all, so they know who has left when they stop themselves.</summary>
+    public const int FirstWindow = 16;
+
+    // Each check of a port takes a socket.
+    private const int MaxWindow = 128;
+
+    // The pause between two questions stops growing here, so that a short outage does not use up the time of a stop.
+    private const int MaxBackoff = 10;
+
+    // A member that runs answers sooner within a local network.
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan SilentRound = TimeSpan.FromMilliseconds(100);
+
+    private readonly Dictionary<NodeIdentity, Candidate> _asked = [];
+    private readonly HandoverTime _beganAt = clock.Now;
+    private HandoverTime? _foundAt;
+
+    /// <summary>The replies of the members that stay, as far as is known.</summary>
+    public IEnumerable<HandoverReply> Found =>
+        _asked
+            .Values.Where(one => one.Reply is { Role: not HandoverRole.Left } && MayStay(one.Identity))
+            .Select(one => one.Reply!);
+
+    /// <summary>Whether waiting is unlikely to bring a better reply than those that were found.</summary>
+    public bool HasSettled => Found.Any() && (!Silent.Any() || clock.Now >= _foundAt + Grace);
+
+    /// <summary>Whether every member has answered, left or ended.</summary>
+    public bool IsExhausted => !Silent.Any() && !Unasked.Any();
+
+    /// <summary>The members that were asked and have not answered, without the seeds.</summary>
+    public IEnumerable<NodeIdentity> SilentMembers =>
+        Silent.Select(one => one.Identity).Where(one => !IsSeed(one));
+
+    private IEnumerable<Candidate> Silent =>
+        _asked.Values.Where(one => one.Reply is null && MayStay(one.Identity));
+
+    private IEnumerable<NodeIdentity> Unasked =>
+        member
+            .Snapshot.Members.Select(one => one.Identity)
+            .Concat(seeds().Addresses)
+            .Where(one => !_asked.ContainsKey(one) && MayStay(one));
+
+    /// <summary>Whether this search has asked a member, which has left or ended since.</summary>
+    public bool HasFoundGone(NodeIdentity other) =>
+        _asked.TryGetValue(other, out var candidate)
+        && (candidate.Reply?.Role == HandoverRole.Left || !MayStay(other));
+
+    public bool HasLasted(TimeSpan time) => _asked.Count > 0 && clock.GetElapsedTime(_beganAt) >= time;
+
+    /// <summary>Asks further members, repeats its question to silent ones, and checks whether those have ended.</summary>
+    public void Advance()
+    {
+        var silent = Silent.Count();
+        var rounds = (int)(clock.GetElapsedTime(_beganAt) / SilentRound);
+        var window = Math.Min(MaxWindow, (FirstWindow * (1 + rounds)) + _asked.Count - silent);
+        var isSettling = Found.Any() && !HasSettled;
+
+        foreach (var other in Unasked.Take(isSettling ? 0 : window - silent).ToList())
+        {
+            _asked[other] = new Candidate(other, sender.DrawNumber());
+        }
+
+        foreach (var candidate in Silent.Where(one => one.DueAt <= clock.Now))
+        {
+            Ask(candidate);
+        }
+    }
+
+    public void OnReply(HandoverReply reply)
+    {
+        if (_asked.TryGetValue(reply.Sender, out var candidate) && reply.Answers(candidate.Number))
+        {
+            Note(reply);
+        }
+    }
+
+    /// <summary>Notes what a member has said in the reply to any request. A leave is final, although replies can overtake each other.</summary>
+    public void Note(HandoverReply reply)
+    {
+        if (_asked[reply.Sender].Reply?.Role != HandoverRole.Left)
+        {
+            _asked[reply.Sender].Reply = reply;
+            _foundAt ??= reply.Role == HandoverRole.Left ? null : clock.Now;
+        }
+    }
+
+    public Candidate? CandidateOf(NodeIdentity other) => _asked.GetValueOrDefault(other);
+
+    /// <summary>Treats a member as silent again, because it has stopped confirming.</summary>
+    public void Doubt(NodeIdentity other) => _asked[other] = new Candidate(other, sender.DrawNumber());
+
+    private static bool IsSeed(NodeIdentity other) => other == NodeIdentity.Unknown(other.EndPoint);
+
+    /// <summary>A seed that has answered has a record, and is then asked under its identity.</summary>
+    private bool MayStay(NodeIdentity other) =>
+        !ended.Contains(other)
+        && (
+            member.Snapshot.TryGetMember(other, out var known)
+                ? known.Identity == other && known.IsActive
+                : member.Networks.Allows(other) && !member.Aliases.HasLedToKnownMember(other)
+        );
+
+    /// <summary>
+    /// Where datagrams do not pass, a proxy that restarts looks like the end of its member. Only this search checks members that are still
+    /// active, and it would lose data by that mistake. Other callers check seeds and members that are Down already, so they need no such test.
+    /// </summary>
+    private void NoteEnded(NodeIdentity other)
+    {
+        if (IsSeed(other) || member.Paths.TrustsClosedPort(other, wasConnected: false))
+        {
+            ended.Add(other);
+        }
+    }
+
+    private void Ask(Candidate candidate)
+    {
+        var other = candidate.Identity;
+
+        // The check goes first, because a machine reports only a few closed ports in a row.
+        if (candidate.Sends == 1)
+        {
+            member.Paths.CheckEnded(other, () => NoteEnded(other));
+        }
+
+        if (IsSeed(other))
+        {
+            sender.TellSeed(other);
+        }
+        else
+        {
+            sender.Send(other, candidate.Number, question(other));
+        }
+
+        candidate.Sends++;
+        candidate.DueAt = clock.After(Math.Min(candidate.Sends * candidate.Sends, MaxBackoff) * Grace);
+    }
+
+    /// <summary>A member that was asked, with the number of its question.</summary>
+    public sealed record Candidate(NodeIdentity Identity, uint Number)
+    {
+        public HandoverReply? Reply { get; set; }
+
+        public int Sends { get; set; }
+
+        public HandoverTime DueAt { get; set; }
+    }
+}

@@ -1,0 +1,160 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>
+/// Takes the packets of handovers before the core sees them, because the core believes nothing from a member that has left (R9.4). It gives
+/// requests to <see cref="HandoverAnswers"/>, and replies to the handovers that wait for them.
+/// </summary>
+/// <param name="gossiped">Gets the items of each datagram of gossip, because the instance has only this one tap.</param>
+internal sealed class HandoverReceiver(
+    HostedMember member,
+    HandoverSender sender,
+    HandoverAnswers answers,
+    ContentRequests contents,
+    MetadataDoubt doubt,
+    Action<NodeIdentity, ArraySegment<SharedItem<NodeIdentity>>> gossiped
+) : Feature, IPacketTap<NodeIdentity>
+{
+    // The instance is busy while it offers a packet, so the packet waits here until that call has returned.
+    private Action? _afterStep;
+
+    public required Action<HandoverReply> Replied { get; init; }
+
+    /// <summary>Gets each member that has answered with a TurnUndead.</summary>
+    public required Action<NodeIdentity> Refused { get; init; }
+
+    /// <summary>Gets each packet of a sync or of a handover that may have items, before the core takes it.</summary>
+    public required Action<Packet<NodeIdentity>> Offered { get; init; }
+
+    public bool TryDeferRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
+        contents.TryDefer(destination, notices);
+
+    public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
+        gossiped(destination, items);
+
+    public void OnDigest(NodeIdentity source, ulong digest) => doubt.HearDigest(source, digest);
+
+    public bool TryIntercept(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime)
+    {
+        var header = packet.Header;
+
+        if (header.Destination != member.Identity || header.Source.HasSameAddress(member.Identity))
+        {
+            // A handover for another process is dropped here, because the core must see only packets that a core has made.
+            return packet.Items is [var first, ..] && HandoverNote.Of(first) is not null;
+        }
+
+        if (
+            header.Kind == MessageKind.SyncRecords
+            || (
+                header.Kind == MessageKind.SyncReply
+                && packet.Items is [var head, ..]
+                && HandoverNote.Of(head) is { Kind: HandoverKind.Store }
+            )
+        )
+        {
+            Offered(packet);
+        }
+
+        _afterStep = HandlerOf(packet, runtime);
+        var isIntercepted = _afterStep is not null;
+
+        if (
+            !isIntercepted
+            && header.Kind == MessageKind.Items
+            && packet.Items.Any(member.Snapshot.Data.LacksContent)
+        )
+        {
+            _afterStep = CompletionOf(header.Source, packet.Items);
+        }
+
+        _afterStep ??=
+            header.Kind == MessageKind.TurnUndead ? RefusalOf(header.Source) : doubt.HandlerOf(packet);
+        return isIntercepted;
+    }
+
+    public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
+    {
+        var handle = _afterStep;
+        _afterStep = null;
+        handle?.Invoke();
+    }
+
+    private Action RefusalOf(NodeIdentity source) => () => Refused(source);
+
+    private Action? HandlerOf(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)
+    {
+        var source = packet.Header.Source;
+
+        if (packet.Items is [var first, ..] && HandoverNote.Of(first) is { } note)
+        {
+            return note.Role == HandoverRole.None
+                ? () => answers.Answer(packet, note, route)
+                : () =>
+                    Replied(
+                        new(source, note.Role, note.Number, note.Body) { Items = [.. packet.Items.Skip(1)] }
+                    );
+        }
+
+        if (EarlierReply.Of(packet) is { } reply)
+        {
+            return () => Replied(reply);
+        }
+
+        return packet.Header.Kind switch
+        {
+            MessageKind.Broadcast when RecentLeaves.HasLeft(member, source) => () => StoreBroadcasts(packet),
+            MessageKind.Items
+                when packet.Items is [{ Kind: SharedItemKind.Answer } answer]
+                    && member.Life.Now.IsFinishing => () => OnLateAnswer(source, answer),
+            _ => null,
+        };
+    }
+
+    /// <summary>
+    /// A member that joins gets large events without their contents. If gossip still carries such an event, older members may lack it, and a
+    /// majority of new members would end its spread. So those fetch the content, and pass the event on.
+    /// </summary>
+    private Action CompletionOf(NodeIdentity source, ArraySegment<SharedItem<NodeIdentity>> items) =>
+        () =>
+        {
+            var events = items.Where(member.Snapshot.Data.LacksContent).ToArray();
+            answers.StoreItems(events);
+
+            if (Array.FindAll(events, one => one.IsNotice) is [_, ..] notices && member.IsActive(source))
+            {
+                sender.RequestContents(source, notices);
+            }
+        };
+
+    private void StoreBroadcasts(Packet<NodeIdentity> packet)
+    {
+        foreach (var payload in packet.Broadcasts)
+        {
+            member.Instance.AdoptBroadcast(packet.Header.Source, payload);
+        }
+    }
+
+    /// <summary>Takes the answer to a query of this member, whose core takes no items since the leave.</summary>
+    private void OnLateAnswer(NodeIdentity source, SharedItem<NodeIdentity> answer)
+    {
+        var query = new SharedItem<NodeIdentity>(
+            SharedItemKind.Event,
+            answer.Key,
+            member.Identity,
+            answer.Version,
+            0,
+            default
+        );
+
+        if (!answer.IsNotice)
+        {
+            member.Deliver(answer);
+        }
+        else if (!member.Snapshot.Data.Lacks(query))
+        {
+            sender.Send(source, 0, new(HandoverKind.Collect) { Items = [answer] });
+        }
+    }
+}

@@ -1,0 +1,192 @@
+using Swim.Core;
+
+namespace Swim.Host;
+
+/// <summary>
+/// Writes the packets of handovers.
+/// <para>
+/// A request is a <c>SyncReply</c> that asks for the last few places of a sync. So a member of an earlier release takes its records and items,
+/// and confirms them with a nearly empty <c>SyncRecords</c>, whose first place repeats a part of the request's number.
+/// </para>
+/// </summary>
+internal sealed class HandoverSender(HostedMember member)
+{
+    public const uint LastPlaces = 0xFFFF_0000;
+
+    // A member ignores an answer for which it has not asked.
+    private const string PaddingKey = SharedItem.ReservedPrefix + "padding";
+
+    // As for syncs, a datagram stays within what every network with IPv6 carries.
+    private const int MaxDatagramSize = 1200;
+
+    // The count of the records, which a packet without records lacks.
+    private const int CountSize = 2;
+
+    private ulong _random = member.Options.ChooseRandomSeed();
+
+    private SwimInstance<NodeIdentity> Instance => member.Instance;
+
+    private int DatagramSize => Math.Min(MaxDatagramSize, Instance.Config.MaxPacketSize);
+
+    /// <summary>Draws a number that a sender who only claims an address cannot guess.</summary>
+    public uint DrawNumber()
+    {
+        _random = DigestModule.ofRecord(_random, 0);
+        return (uint)_random;
+    }
+
+    /// <summary>The bytes that a request to this member has for its body, records and items.</summary>
+    public int RoomIn(PacketChannel channel, NodeIdentity peer)
+    {
+        var size =
+            channel == PacketChannel.Stream ? SwimInstance<NodeIdentity>.MaxStreamPacketSize : DatagramSize;
+        return size - Instance.SizeOf(PacketOf(peer, 0, new(HandoverKind.Store))) - CountSize;
+    }
+
+    /// <summary>Returns the channel that the request has taken.</summary>
+    public PacketChannel Send(NodeIdentity peer, uint number, HandoverRequest request)
+    {
+        if (request.Broadcasts.Length > 0)
+        {
+            var broadcasts = Packet.create(
+                HeaderOf(MessageKind.Broadcast, peer),
+                ArraySegment<MemberRecord<NodeIdentity>>.Empty,
+                request.Broadcasts
+            );
+            Send(broadcasts, ChannelFor(broadcasts, Instance.Config.MaxPacketSize), member.Runtime);
+        }
+
+        var packet = PacketOf(peer, number, request);
+
+        // R17.11: without a stream, an event that fills a datagram can go only without its age.
+        if (!member.Options.Streams && Instance.SizeOf(packet) > DatagramSize)
+        {
+            packet = PacketOf(
+                peer,
+                number,
+                request with
+                {
+                    Items = Array.ConvertAll(request.Items, ItemAges.WithoutAge),
+                }
+            );
+        }
+
+        var channel = request.NeedsStream ? PacketChannel.Stream : ChannelFor(packet, DatagramSize);
+        Send(packet, channel, member.Runtime);
+        return channel;
+    }
+
+    /// <summary>Replies over the channel of a request.</summary>
+    public void Reply(
+        in Packet<NodeIdentity> request,
+        SharedItem<NodeIdentity>[] items,
+        ISwimRuntime<NodeIdentity> route
+    ) => Send(PacketOf(MessageKind.Items, request.Header.Source, null, items, []), request.Channel, route);
+
+    /// <summary>Replies to a request that came over a stream with a request of its own.</summary>
+    public void Reply(NodeIdentity asker, HandoverRequest request, ISwimRuntime<NodeIdentity> route) =>
+        Send(PacketOf(asker, 0, request), PacketChannel.Stream, route);
+
+    /// <summary>Sends this member's record to a seed. Only an Announce reaches a member whose generation is unknown.</summary>
+    public void TellSeed(NodeIdentity seed) =>
+        Send(
+            PacketOf(MessageKind.Announce, seed, null, [], [Instance.OwnRecord]),
+            PacketChannel.Datagram,
+            member.Runtime
+        );
+
+    /// <summary>R16.3: asks the core of a member for its records and items from a place on, with a datagram of full length.</summary>
+    public void AskForPlaces(NodeIdentity peer, uint first)
+    {
+        var length = Math.Max(0, DatagramSize - Instance.SizeOf(PacketWith(0)));
+        Send(PacketWith(length), PacketChannel.Datagram, member.Runtime);
+
+        Packet<NodeIdentity> PacketWith(int padding) =>
+            PacketOf(
+                MessageKind.SyncReply,
+                peer,
+                SyncPart.OfRanges([true], first - 1, first - 1),
+                [new(SharedItemKind.Answer, PaddingKey, member.Identity, 0, padding, new byte[padding])],
+                []
+            );
+    }
+
+    /// <summary>Tells a member that it is Down here, as the core would.</summary>
+    public void TellDown(MemberRecord<NodeIdentity> record) =>
+        Send(
+            Packet.create(
+                HeaderOf(MessageKind.TurnUndead, record.Identity),
+                new[] { MemberRecord.down(record.Identity, record.Incarnation) },
+                ArraySegment<ReadOnlyMemory<byte>>.Empty
+            ),
+            PacketChannel.Datagram,
+            member.Runtime
+        );
+
+    /// <summary>Sends an item as gossip does, unless it is too long for a datagram.</summary>
+    public void SendIfDatagram(NodeIdentity peer, SharedItem<NodeIdentity> item)
+    {
+        var packet = PacketOf(MessageKind.Items, peer, null, [item], []);
+
+        if (Instance.SizeOf(packet) <= DatagramSize)
+        {
+            Send(packet, PacketChannel.Datagram, member.Runtime);
+        }
+    }
+
+    public void RequestContents(NodeIdentity peer, SharedItem<NodeIdentity>[] notices) =>
+        Send(
+            PacketOf(MessageKind.ItemRequest, peer, null, notices, []),
+            PacketChannel.Stream,
+            member.Runtime
+        );
+
+    private PacketChannel ChannelFor(in Packet<NodeIdentity> packet, int datagramSize) =>
+        Instance.SizeOf(packet) > datagramSize || !member.Paths.PassesDatagrams(packet.Header.Destination)
+            ? PacketChannel.Stream
+            : PacketChannel.Datagram;
+
+    private void Send(in Packet<NodeIdentity> packet, PacketChannel channel, ISwimRuntime<NodeIdentity> route)
+    {
+        if (channel == PacketChannel.Datagram || member.Options.Streams)
+        {
+            Instance.Send(
+                new(packet.Header, packet.Updates, packet.Broadcasts, 0, packet.Extras, channel),
+                route
+            );
+        }
+    }
+
+    private Packet<NodeIdentity> PacketOf(NodeIdentity peer, uint number, HandoverRequest request)
+    {
+        var note = new HandoverNote(request.Kind, HandoverRole.None, number, request.Body);
+        var covered = LastPlaces + (ushort)number - 1;
+        var part = SyncPart.OfRanges([true], covered, covered);
+        return PacketOf(
+            MessageKind.SyncReply,
+            peer,
+            part,
+            [note.ToItem(member.Identity), .. request.Items],
+            request.Records
+        );
+    }
+
+    private Packet<NodeIdentity> PacketOf(
+        MessageKind kind,
+        NodeIdentity peer,
+        SyncPart? part,
+        SharedItem<NodeIdentity>[] items,
+        MemberRecord<NodeIdentity>[] records
+    ) =>
+        new(
+            HeaderOf(kind, peer),
+            records,
+            ArraySegment<ReadOnlyMemory<byte>>.Empty,
+            0,
+            PacketExtras<NodeIdentity>.Of(part, items),
+            PacketChannel.Datagram
+        );
+
+    private PacketHeader<NodeIdentity> HeaderOf(MessageKind kind, NodeIdentity peer) =>
+        new(member.Identity, Instance.Incarnation, peer, kind, default, 0, 0);
+}
