@@ -1,19 +1,19 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The two handovers of a member's life, which together keep every acknowledged write while some member runs. This class only assembles them.
+/// Assembles the handovers of a member's join and leave, which together keep every acknowledged write while some member runs.
 /// <para>
 /// <b>Parts.</b> Each entry of this list is a folder.
 /// <list type="bullet">
 /// <item>
 /// <c>Join</c>: <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
-/// them from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>. If all members are new, the <see cref="NewClusterRule"/> applies.
-/// <see cref="ContentRequests"/> paces the long ones, which are <see cref="MissingItems"/> until then. Without a stream they come as
-/// <see cref="ItemPieces"/>. <see cref="MetadataDoubt"/> says whether tags may still be missing.
+/// the items from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>. If all members are new, the <see cref="NewClusterRule"/> applies.
+/// <see cref="ContentRequests"/> paces the requests for long items, which are <see cref="MissingItems"/> until they arrive. Without a stream, long items come
+/// as <see cref="ItemPieces"/>. <see cref="MetadataDoubt"/> says whether tags may still be missing.
 /// </item>
 /// <item>
-/// <c>Leave</c>: <see cref="LeaveHandover"/> lets a member end when one that has not left has confirmed its leave and its items (R17.8). Each
-/// <see cref="LeaveRound"/> finds that successor with a <see cref="SuccessorSearch"/> and an <see cref="UnknownPeerSearch"/>, and gives it the
+/// <c>Leave</c>: <see cref="LeaveHandover"/> lets a member end when a successor, a member that stays, has confirmed the leave and the items (R17.8). Each
+/// <see cref="LeaveRound"/> finds that successor with a <see cref="SuccessorSearch"/> and an <see cref="UnknownPeerSearch"/>, and sends the
 /// <see cref="UnconfirmedData"/> and the <see cref="RecentLeaves"/>.
 /// </item>
 /// <item>
@@ -22,29 +22,26 @@ namespace Swim.Host;
 /// </item>
 /// <item>
 /// <c>Packets</c>: all parts send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed, if need be by a
-/// <see cref="UdpFallback"/>.
-/// <see cref="HandoverReceiver"/> takes the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
+/// <see cref="UdpFallback"/>. <see cref="HandoverReceiver"/> receives the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
 /// </item>
 /// <item><c>Legacy</c> serves members of earlier releases, which have no handovers.</item>
 /// </list>
 /// </para>
 /// <para>
-/// <b>State.</b> The member's <see cref="Life"/> says where it stands. A <see cref="StateFetch"/> lasts for one join or rejoin, a
-/// <see cref="Departure"/> for one leave, and a round until one successor has confirmed.
+/// <b>State.</b> <see cref="Life"/> holds the member's stage. A <see cref="StateFetch"/> lasts for one join or rejoin, and a <see cref="Departure"/> for one
+/// leave. A round is one attempt to find a successor and to get its confirmation.
 /// </para>
 /// <para>
 /// <b>Threads and time.</b> All parts run on the loop. Requests are timed by the <see cref="HandoverClock"/>, and all else by the member's clock.
 /// </para>
 /// <para>
-/// <b>Invariants.</b> A handover ends on evidence, and a timer measures only the time without progress. If that ends it, the log says what is missing.
-/// A member confirms no item after its own leave, so what it has confirmed is part of what it hands over itself. Each chain of
-/// handovers therefore leads to members that leave later, and ends at one that stays. Repeating a request does no harm. No reply to a datagram is
-/// longer than its request (R18.4).
+/// <b>Invariants.</b> A handover ends on evidence, and a timer measures only the time without progress. If the timer ends a handover, the log says what is
+/// missing. A member confirms no item after its own leave, so what it has confirmed is part of what it hands over itself. Each chain of handovers therefore
+/// leads to members that leave later, and ends at one that stays. Repeating a request does no harm. No reply to a datagram is longer than its request (R18.4).
 /// </para>
 /// </summary>
 internal sealed class Handovers
 {
-    /// <param name="seeds">Reads the member's seeds.</param>
     public Handovers(HostedMember member, TimeProvider time, ILifetimes lifetimes, Func<AskedSeeds> seeds)
     {
         var clock = new HandoverClock(time);

@@ -1,18 +1,18 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Paces the core's requests for the contents of notices (R17.2), and knows which are still unanswered. One packet of a sync can name 64 MiB of
-/// contents, and a member that was asked for all of them at once would drop what does not fit into the queue of its stream.
+/// Paces and tracks the core's requests for the contents of notices, which are items without their content (R17.2). One packet of a sync can name 64 MiB of
+/// contents, and a peer that was asked for all at once would drop what does not fit into the queue of its stream.
 /// </summary>
 internal sealed class ContentRequests(HostedMember member, HandoverSender sender) : Feature
 {
-    // A member has room for the windows of 32 joining members, with their syncs.
+    // Limits the bytes that one peer is asked for at a time. A peer has room for the windows of 32 joining members, with their syncs.
     private const int WindowBytes = 384 << 10;
 
     // Counting each notice as at least this long bounds the number of notices in a request.
     private const int MinBytes = 2048;
 
-    // Beyond these bounds, a request leaves at once and is not followed.
+    // These two limit the tracked peers and the deferred notices. Beyond either limit, a request is sent at once and is not tracked.
     private const int MaxSources = 256;
     private const int MaxWaiting = 2 * SharedItem.MaxItems;
 
@@ -23,17 +23,15 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
     private readonly Dictionary<NodeIdentity, Source> _sources = [];
     private int _doublings;
 
-    /// <summary>
-    /// After this time without any content, the requests count as lost, and a later sync brings their notices again. It grows, because on a slow
-    /// link a repeated request would only delay the other contents.
-    /// </summary>
+    // After this time without any content, the requests count as lost, and a later sync brings their notices again. The timeout grows, because on a slow link a
+    // repeated request would only delay the other contents.
     private TimeSpan Timeout => FirstTimeout * (1 << _doublings);
 
-    /// <summary>How many contents this member still expects from another.</summary>
+    /// <summary>Returns how many contents this member still expects from the peer.</summary>
     public int CountOf(NodeIdentity peer) =>
         _sources.TryGetValue(peer, out var source) ? source.Asked.Count + source.WaitingCount : 0;
 
-    /// <summary>Notes a request of the core, and returns whether it has to wait.</summary>
+    /// <summary>Records a request of the core, and returns true if the request is deferred because the peer's window is full.</summary>
     public bool TryDefer(NodeIdentity peer, ArraySegment<SharedItem<NodeIdentity>> notices)
     {
         // Events are not awaited, because a member that has joined after an event names it without having its content.
@@ -70,7 +68,7 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
 
     public override void Delivered(SharedItem<NodeIdentity> item) => DueAt = _sources.Count > 0 ? 0 : DueAt;
 
-    /// <summary>A request that has found no stream is not worth waiting for.</summary>
+    /// <summary>Forgets the requests to a peer whose stream has failed, because no content will arrive.</summary>
     public override void Noticed(Finding finding)
     {
         if (finding is Finding.StreamFailed failed)
@@ -153,10 +151,8 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
 
         public Queue<SharedItem<NodeIdentity>> Waiting { get; } = [];
 
-        /// <summary>
-        /// The contents that another source was sending when their turn came. All sources name a large state in the same order, so each would
-        /// otherwise send all of it. These come last, when they have usually arrived.
-        /// </summary>
+        // The notices whose contents another source was sending when their turn came. They are requested last, when the contents have usually arrived. All
+        // sources name a large state in the same order, so each source would otherwise send the whole state.
         public Queue<SharedItem<NodeIdentity>> Postponed { get; } = [];
 
         public Queue<SharedItem<NodeIdentity>> Next => Waiting.Count > 0 ? Waiting : Postponed;

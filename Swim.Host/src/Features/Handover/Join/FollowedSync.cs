@@ -3,11 +3,11 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// R17.7: follows one sync of a joining member, and decides whether it has named every item of the peer.
+/// R17.7: follows one sync of a joining member, and decides whether the sync has named every item of the peer.
 /// <para>
-/// The end of the core's sync does not show that. A late packet of an earlier sync can end it, so only packets without a gap between them count.
-/// And by datagram the peer skips an item that is longer than the packet which has asked for it (R18.4). So after such a sync this class asks for
-/// all places once more, with requests of full length. The core of any release answers them.
+/// The end of the core's sync is no proof. A late packet of an earlier sync can end the sync, so only packets without a gap between them count. And by datagram
+/// the peer skips an item that is longer than the request (R18.4). So after such a sync this class asks for all places (positions in the sync's order) once
+/// more, with requests of full length. The core of any release answers these requests.
 /// </para>
 /// </summary>
 internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, NodeIdentity peer)
@@ -19,7 +19,7 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
     private Stage _stage;
     private bool _hasUsedDatagrams;
 
-    // The first place of which no packet has told yet.
+    // The first place that no packet has covered yet.
     private uint _next;
     private HandoverTime _askAt;
     private int _sends;
@@ -40,13 +40,11 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
 
     public bool IsComplete => _stage == Stage.Complete;
 
-    /// <summary>
-    /// The place from which it asks. That is one too early, so that the answer differs from those to the core. A request cannot name the very
-    /// first place, and an answer from the last ones would look like the confirmation of an earlier release.
-    /// </summary>
+    // The place from which to ask. It is one too early, so that the answer differs from the answers to the core. It is clamped, because a request cannot name
+    // the very first place, and an answer from the last places would look like the confirmation of an earlier release.
     private uint Asked => Math.Clamp(_next, 2, HandoverSender.LastPlaces) - 1;
 
-    /// <summary>Notes a <c>SyncRecords</c> of the peer.</summary>
+    /// <summary>Advances the sync by a <c>SyncRecords</c> packet of the peer, unless the packet leaves a gap.</summary>
     public void OnRecords(SyncPart? part, PacketChannel channel)
     {
         var isOfStage =

@@ -3,12 +3,12 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// R17.7: takes a member from <see cref="LifeStage.Fetching"/> to <see cref="LifeStage.Ready"/>, and ends the wait of its writes (R16.4). A
-/// <see cref="StateFetch"/> does the work. Writes wait for three probe periods. A member that may lack values stays Fetching while they keep
-/// arriving, and for <c>AloneAfter</c> beyond that, because an orchestrator stops the old instances when it is ready. It does not wait for
-/// what cannot come.
+/// R17.7: moves a member from <see cref="LifeStage.Fetching"/> to <see cref="LifeStage.Ready"/>, and releases its waiting writes (R16.4). A
+/// <see cref="StateFetch"/> does the work. Writes wait for three probe periods. A member that may lack values stays Fetching while values keep arriving, and
+/// for <c>AloneAfter</c> longer, because an orchestrator stops the old instances once the member is ready. The member does not wait for values that cannot
+/// arrive.
 /// </summary>
-/// <param name="createFetch">Gets whether the member has been ready before.</param>
+/// <param name="createFetch">Creates a fetch. Its argument says whether the member has been ready before.</param>
 internal sealed class JoinHandover(
     HostedMember member,
     HandoverClock clock,
@@ -16,13 +16,13 @@ internal sealed class JoinHandover(
     Func<bool, StateFetch> createFetch
 ) : Feature
 {
-    /// <summary>The probe periods for a seed to answer, and as many for the states. After that a write is one in a partition.</summary>
+    /// <summary>The probe periods that writes wait for a seed, and again for the states. Then a write proceeds as in a partition.</summary>
     public const int WriteWaitPeriods = 3;
 
-    // Long probe periods make no seed answer later.
+    // Limits how long writes wait for a seed, because a seed answers no later when the probe period is long.
     private static readonly TimeSpan MaxWaitForSeed = TimeSpan.FromSeconds(3);
 
-    // No event tells that the core has given a sync up.
+    // The interval at which the fetch is polled, because no event reports that the core has given up a sync.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
     private StateFetch? _fetch;
@@ -46,7 +46,7 @@ internal sealed class JoinHandover(
         DueAt = member.Life.Now.HoldsWrites ? member.Clock.After(limits.Min()) : MemberClock.Never;
     }
 
-    /// <summary>Writes cannot run in the middle of a step, so a member that has nothing to fetch releases them in its next tick.</summary>
+    /// <summary>Begins a fetch, or schedules a tick that releases the writes, because writes cannot run in the middle of a step.</summary>
     public override void LifeChanged(Life before, Life after)
     {
         _wasReady |= before.Stage == LifeStage.Ready;
@@ -124,7 +124,7 @@ internal sealed class JoinHandover(
         }
     }
 
-    /// <summary><c>AloneAfter</c> is the time for what may still come, so a longer setting does not prolong the wait for exhausted sources.</summary>
+    /// <summary>Ends a stalled fetch, unless values may still arrive. A long <c>AloneAfter</c> does not prolong the wait for exhausted sources.</summary>
     private void WaitLongerOrGiveUp(StateFetch fetch)
     {
         var waits = fetch.StalledFor < Period;

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.7: the values and tags that the syncs of a joining member have named, and whose contents have not arrived. While no stream brings
-/// contents, it asks for the values as <see cref="ItemPieces"/>. The sources take turns, and in its turn a source is asked for each value.
+/// R17.7: tracks the values and tags of which a joining member has only a notice, which is an item without its content. While no stream brings contents, this
+/// class requests the values as <see cref="ItemPieces"/>. The sources take turns, and in its turn a source is asked for each value.
 /// </summary>
 internal sealed class MissingItems(
     HostedMember member,
@@ -14,26 +14,26 @@ internal sealed class MissingItems(
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _values = [];
     private readonly Dictionary<NodeIdentity, SharedItem<NodeIdentity>> _tags = [];
 
-    // The sources that have no further pieces to give. The flag is set for a release whose members did not wait for long values.
+    // The sources that have no further pieces to give. True marks a source of an earlier release, which sends long values only over a stream.
     private readonly Dictionary<NodeIdentity, bool> _exhausted = [];
     private long _piecesAt = member.Clock.After(member.Options.Config.ProbePeriod);
     private HandoverTime _nextTurnAt;
     private int _turns;
     private Transfer? _turn;
 
-    // A stream brings the values in the order of their notices, so a turn begins at the other end.
+    // The values still to request in this turn. A stream brings the values in the order of their notices, so a turn begins at the other end.
     private Stack<SharedItem<NodeIdentity>> _unasked = [];
 
-    // The value whose pieces are on their way; null once further requests for it are of no use.
+    // The value whose pieces are being fetched; null once further requests for that value are useless.
     private SharedItem<NodeIdentity>? _asked;
 
-    /// <summary>A member whose table overflows cannot take further values, and its hint says so (R17.10).</summary>
+    /// <summary>Whether values are missing. False while the state overflows, because the member cannot store further values (R17.10).</summary>
     public bool HasValues => _values.Count > 0 && !member.Snapshot.DoesStateOverflow;
 
-    /// <summary>Tags end with their member.</summary>
+    /// <summary>Whether values are missing, or the tags of a member that is still active.</summary>
     public bool Any => HasValues || _tags.Keys.Any(IsActive);
 
-    /// <summary>Notes a notice, and returns whether it names something that was not missing before.</summary>
+    /// <summary>Records a notice, and returns whether its item has become missing by this call.</summary>
     public bool Add(SharedItem<NodeIdentity> item) =>
         item.IsNotice
         && member.Snapshot.Data.Lacks(item)
@@ -45,7 +45,7 @@ internal sealed class MissingItems(
             _ => false,
         };
 
-    /// <summary>Notes an item that has arrived, and returns whether it was missing.</summary>
+    /// <summary>Removes an item that has arrived, and returns whether the item was missing.</summary>
     public bool Remove(SharedItem<NodeIdentity> item) =>
         item.Kind switch
         {
@@ -57,8 +57,8 @@ internal sealed class MissingItems(
     public void PostponePieces(TimeSpan time) => _piecesAt = member.Clock.After(time);
 
     /// <summary>
-    /// Whether this source has given all that it can. A member of an earlier release needs a stream, so it counts only if dials to it get
-    /// no answer. A refusal may come from a sidecar that is still starting.
+    /// Returns whether the source has given all that it can. A source of an earlier release needs a stream, so it counts only if dials to it get no answer. A
+    /// refused connection does not count, because a sidecar may still be starting.
     /// </summary>
     public bool HasAllOf(NodeIdentity source) =>
         _exhausted.TryGetValue(source, out var needsStream)
@@ -98,7 +98,7 @@ internal sealed class MissingItems(
         }
     }
 
-    /// <summary>Returns whether the reply answers a request for a piece.</summary>
+    /// <summary>Stores the piece in a reply, and returns whether the reply answers a request of the present turn.</summary>
     public bool TryAccept(HandoverReply reply)
     {
         // The piece of a source that has left meanwhile would displace the item that this source is handing over.
@@ -115,7 +115,7 @@ internal sealed class MissingItems(
         {
             _exhausted.Remove(turn.Peer);
 
-            // Another version may be longer than the requests have covered.
+            // The source may send another version, which can be longer than the requests have covered, so that version is requested again.
             if (ItemPieces.NoticeOf(piece) is { } sent && !sent.Equals(_asked))
             {
                 _unasked.Push(_asked = sent);
@@ -182,10 +182,8 @@ internal sealed class MissingItems(
         });
     }
 
-    /// <summary>
-    /// A source of an earlier release sends no pieces, and a firewall looks like a late sidecar. So this member does what a new member of the
-    /// source's release would do. The release that began to wait for long values also began to confirm items with a receipt.
-    /// </summary>
+    // Finds out the release of a source that sends no pieces, so that this member waits as a new member of that release would: a firewall looks like a late
+    // sidecar. The release that began to wait for long values also began to confirm items with a receipt, so an empty reply shows an older release.
     private void AskForReceipt(Transfer turn, SharedItem<NodeIdentity> notice) =>
         turn.Add(
             new HandoverRequest(HandoverKind.Store)

@@ -8,15 +8,15 @@ internal enum NewClusterVerdict
     /// <summary>A member that is no longer active may still bring items.</summary>
     AwaitsFormerSources,
 
-    /// <summary>A silent seed may be a ready member that is paused.</summary>
+    /// <summary>The member waits, because a silent seed may be a ready member that is paused.</summary>
     AwaitsSeeds,
 
-    /// <summary>The wait for silent seeds is over, because they may not exist yet.</summary>
+    /// <summary>The member is first. It waits no longer for silent seeds, because those seeds may not exist yet.</summary>
     FirstDespiteSeeds,
     First,
 }
 
-/// <summary>R17.7: decides which member of a new cluster becomes ready first. It only reads, and <see cref="StateFetch"/> acts on its verdict.</summary>
+/// <summary>R17.7: decides which member of a new cluster becomes ready first. <see cref="StateFetch"/> acts on the verdict.</summary>
 /// <param name="waited">How long the member has been fetching.</param>
 internal sealed class NewClusterRule(
     HostedMember member,
@@ -25,7 +25,7 @@ internal sealed class NewClusterRule(
     TimeSpan waited
 )
 {
-    /// <summary>The first row that matches decides.</summary>
+    /// <summary>Whether this member may become ready first. The first row that matches decides.</summary>
     public NewClusterVerdict Verdict =>
         this switch
         {

@@ -3,12 +3,12 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// R17.7: gets a joining member all items of a member that is ready.
+/// R17.7: fetches all items of a ready member for a joining member.
 /// <para>
-/// The core syncs with the first member that answers, which may be joining itself. A sync counts if it began when its peer was ready, and if
-/// all members are new, for the oldest. That sync fixes what this member must have, so later writes do not prolong the wait. The fetch is complete
-/// once the contents of its notices and the ages of the values have arrived. Further syncs ask for the contents that did not,
-/// and so does <see cref="MissingItems"/> in datagrams.
+/// The core syncs with the first member that answers, which may be fetching too. A sync counts if its peer was ready when the sync began, or if all members are
+/// new and this member is the oldest. That sync fixes what this member must have, so later writes do not prolong the wait. The fetch is complete once the ages
+/// of the values and the contents of the sync's notices (items without their content) have arrived. Further syncs request the missing contents, and so does
+/// <see cref="MissingItems"/> in datagrams.
 /// </para>
 /// </summary>
 /// <param name="wasReady">Whether this member has been ready before.</param>
@@ -23,13 +23,13 @@ internal sealed class StateFetch(
     bool wasReady
 )
 {
-    // Other contents of the same peer may keep arriving, and hide that one request was lost.
+    // The probe periods without progress after which a request counts as lost. Other contents of the same peer may keep arriving, and hide the loss.
     private const int PeriodsOfLostRequest = 8;
 
-    // A sync falls back to datagrams within four probe periods (R16.3), so a member that lets twice that time pass has its syncs off.
+    // The probe periods after which a peer without a sync is assumed to have syncs off: twice the time in which a sync falls back to datagrams (R16.3).
     private const int PeriodsWithoutSync = 8;
 
-    // So many joining members stand in for the ready ones, if none is left.
+    // Limits the fetching members that serve as sources when no ready member is left.
     private const int MaxFetchingSources = 4;
 
     private readonly HandoverTime _beganAt = clock.Now;
@@ -43,7 +43,7 @@ internal sealed class StateFetch(
     private bool _hasSyncThatCounts;
     private bool _hadItemsOfReady;
 
-    // A seed that was still silent when this member took the cluster for a new one.
+    // A seed that was still silent when this member concluded that the cluster is new.
     private NodeIdentity? _silentSeed;
 
     public StateSources Sources { get; } = new(member, sender, clock, missing, wasReady);
@@ -57,7 +57,7 @@ internal sealed class StateFetch(
     /// <summary>Whether even short values may be missing.</summary>
     public bool AwaitsSync => !(_hasSyncThatCounts || _hadItemsOfReady);
 
-    /// <summary>The members from which it expects what is missing.</summary>
+    /// <summary>The members from which the fetch expects the missing items.</summary>
     private IEnumerable<NodeIdentity> Expected =>
         _hasSyncThatCounts && Sources.AreAllFetching
             ? Sources.Fetching.Take(MaxFetchingSources)
@@ -75,7 +75,7 @@ internal sealed class StateFetch(
         }
     }
 
-    /// <summary>Notes that the present packet came over a stream. If it has advanced the fetch, that stream is preferred, because it is faster than pieces.</summary>
+    /// <summary>Postpones the requests for pieces if the present packet, which came over a stream, has advanced the fetch. A stream is faster.</summary>
     public void NoteStream()
     {
         if (StalledFor == TimeSpan.Zero)
@@ -84,7 +84,7 @@ internal sealed class StateFetch(
         }
     }
 
-    /// <summary>Notes a packet of a sync or of a handover, before the core takes it.</summary>
+    /// <summary>Records the progress and the notices in a packet of a sync or of a handover, before the core handles the packet.</summary>
     public void NoteOffered(Packet<NodeIdentity> packet)
     {
         _hasHeardSync |= packet.Header.Kind == MessageKind.SyncRecords;
@@ -118,7 +118,7 @@ internal sealed class StateFetch(
         }
     }
 
-    /// <summary>While all active members are joining, the older values come by gossip from the one that gets a handover.</summary>
+    /// <summary>Counts a missing or older value as progress. While all members are fetching, older values come by gossip after a handover.</summary>
     public void NoteArrived(SharedItem<NodeIdentity> item)
     {
         var isOlder = item.Kind == SharedItemKind.State && item.Version < _beganAtVersion;
@@ -151,7 +151,7 @@ internal sealed class StateFetch(
         }
     }
 
-    /// <summary>Takes the next step, and returns whether the member has all that it can get.</summary>
+    /// <summary>Advances the fetch, and returns whether the member has all that it can get.</summary>
     public bool TryComplete()
     {
         FollowSync();
@@ -191,8 +191,8 @@ internal sealed class StateFetch(
     }
 
     /// <summary>
-    /// Returns whether the active sources keep answering, and have nothing more to give. A path that loses long datagrams can hide a sync,
-    /// so the absence of a sync counts only where TCP passes.
+    /// Returns whether the active sources keep answering, and have nothing more to give. A path that loses long datagrams can hide a sync, so the absence of a
+    /// sync counts only where TCP passes.
     /// </summary>
     public bool AreSourcesExhausted()
     {
@@ -209,8 +209,8 @@ internal sealed class StateFetch(
             && sources.TrueForAll(source => Sources.HasAnsweredFor(source, timeout));
     }
 
-    /// <summary>Says what is missing at the end of the fetch, as a sentence for the log; null if there is no sign of a gap.</summary>
-    /// <param name="hasGivenUp">Whether a source may still exist.</param>
+    /// <summary>Says what is missing at the end of the fetch, as a sentence for the log; null if nothing indicates a gap.</summary>
+    /// <param name="hasGivenUp">Whether the fetch has timed out, so that a source may still exist.</param>
     public string? DescribeMissing(bool hasGivenUp)
     {
         var mayLackAny = AwaitsSync && !Sources.HasHandover && (hasGivenUp || Sources.HasLostItems);
@@ -292,7 +292,7 @@ internal sealed class StateFetch(
     private bool AreContentsOnTheirWay(NodeIdentity peer) =>
         contents.CountOf(peer) > 0 && StalledFor < PeriodsOfLostRequest * member.Options.Config.ProbePeriod;
 
-    /// <summary>The ready members take turns. Without one, a sync with a joining member brings the members that it knows.</summary>
+    /// <summary>Returns the next sync's peer: the ready members in turn, or else a fetching member, whose sync brings the members it knows.</summary>
     private NodeIdentity? ChoosePeer()
     {
         var knowsMembers = _latest is { IsComplete: true } && Sources.IsActive(_latest.Peer) && !missing.Any;

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.7: what a joining member knows of the members that could give it the state. It asks who is ready. A member that is no longer active may
-/// still be a source, because a silent one may come back, and one that has left may be handing its items over.
+/// R17.7: tracks the members that could give a joining member the state, and asks them whether they are ready. A member that is no longer active may still be a
+/// source, because a silent member may come back, and a member that has left may be handing its items over.
 /// </summary>
 /// <param name="missing">The items that the member is known to lack.</param>
 /// <param name="wasReady">Whether this member has been ready before, and so has a state of its own.</param>
@@ -17,19 +17,19 @@ internal sealed class StateSources(
     private const int AskedInTurn = 4;
     private const int PollsInPeriod = 4;
 
-    // After a failed sync, the member looks for so many ready members to choose from.
+    // How many ready members to find after a failed sync, so that there is a choice.
     private const int Alternatives = 3;
 
-    // Each check of a port takes a socket.
+    // Limits the ports that are checked at once, because each check uses a socket.
     private const int MaxChecks = 16;
 
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);
 
-    // For each member that has said that it is ready, the latest time from which it can have been, and the checksum of its items.
+    // For each member that has reported being ready: the time since which it has certainly been ready, and the checksum of its items.
     private readonly Dictionary<NodeIdentity, (HandoverTime Since, ulong? Digest)> _ready = [];
     private readonly HashSet<NodeIdentity> _fetching = [];
 
-    // For each member, the first and the latest of its answers that have followed each other within a probe period.
+    // For each member, the first and the latest answer of its current series, in which no gap exceeds a probe period.
     private readonly Dictionary<NodeIdentity, (HandoverTime First, HandoverTime Latest)> _answers = [];
 
     // The members that were active during the fetch and are not any more, with the time of that change.
@@ -42,10 +42,9 @@ internal sealed class StateSources(
     private HandoverTime _checkAt;
     private int _questions;
 
-    /// <summary>The active members that are ready.</summary>
     public IEnumerable<NodeIdentity> Ready => _ready.Keys.Where(IsActive);
 
-    /// <summary>The active members that have said that they are joining.</summary>
+    /// <summary>The active members that have reported that they are fetching.</summary>
     public IEnumerable<NodeIdentity> Fetching => _fetching.Where(IsActive);
 
     /// <summary>The members that are no longer active, and may still bring items.</summary>
@@ -74,7 +73,7 @@ internal sealed class StateSources(
     public bool WasReadyAt(NodeIdentity other, HandoverTime time) =>
         _ready.TryGetValue(other, out var ready) && ready.Since <= time;
 
-    /// <summary>Whether this member has answered its calls for so long, and so was neither paused nor cut off in that time.</summary>
+    /// <summary>Returns whether the peer has answered polls for the given time, and so was neither paused nor cut off meanwhile.</summary>
     public bool HasAnsweredFor(NodeIdentity other, TimeSpan time) =>
         RecentAnswersOf(other) is { } answers && answers.Latest >= answers.First + time;
 
@@ -106,7 +105,7 @@ internal sealed class StateSources(
 
     public void NoteDown(NodeIdentity other) => _gone[other] = clock.Now;
 
-    /// <summary>The end of a handover is final, although requests can overtake each other.</summary>
+    /// <summary>Records how far a leaver's handover is. The state never goes back, because requests can overtake each other.</summary>
     public void NoteSign(NodeIdentity leaver, LeaverSign sign)
     {
         if (RecentLeaves.HasLeft(member, leaver) && sign > _signs.GetValueOrDefault(leaver))
@@ -116,7 +115,7 @@ internal sealed class StateSources(
         }
     }
 
-    /// <summary>Asks who is ready, until one member is.</summary>
+    /// <summary>Asks members for their status, with a backoff, until enough ready members are known.</summary>
     /// <param name="first">The peer of the latest sync, which is the likeliest to answer.</param>
     /// <param name="needsAlternatives">Whether a sync with a ready member has failed.</param>
     public void Ask(NodeIdentity? first, bool needsAlternatives)
@@ -146,7 +145,7 @@ internal sealed class StateSources(
         _askAt = clock.After(_questions * FirstBackoff);
     }
 
-    /// <summary>Asks these members whether they are still there.</summary>
+    /// <summary>Asks these members for their status, at most four times in a probe period, to learn whether they still answer.</summary>
     public void Poll(IEnumerable<NodeIdentity> others)
     {
         if (!clock.HasReached(_pollAt))
@@ -184,11 +183,11 @@ internal sealed class StateSources(
     {
         if (!RecentLeaves.HasLeft(member, other))
         {
-            // A member with a state of its own is in the same position as any member whose peers have failed.
+            // A member that was ready before does not wait for silent peers, because it has a state, like any member whose peers have failed.
             return !wasReady && StandingOf(other) == Standing.Silent && !IsFetching(other);
         }
 
-        // Gossip can bring a leave before the sign of its member, and a member of an earlier release sends no sign.
+        // Gossip can bring a leave before the leaver's LeaverSign arrives, and a member of an earlier release sends no LeaverSign.
         return _signs.TryGetValue(other, out var sign)
             ? sign == LeaverSign.IsHandingOver
             : _ready.ContainsKey(other)

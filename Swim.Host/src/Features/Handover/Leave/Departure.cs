@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>What the rounds of one leave share: the data that is still unconfirmed, and what is known of the members that could take it.</summary>
+/// <summary>The state that lasts for a whole leave: the unconfirmed data, and what is known of the members that could receive the data.</summary>
 internal sealed class Departure(
     HostedMember member,
     HandoverSender sender,
@@ -12,7 +12,7 @@ internal sealed class Departure(
     // The members whose ports were found closed.
     private readonly HashSet<NodeIdentity> _ended = [];
 
-    // The seeds of a member that has not joined yet may know it, although it does not know them.
+    // A member that is not ready yet tells its seeds of the leave, because a seed may know the member before the member knows the seed.
     private readonly bool _tellsSeeds = member.Life.Now.Stage < LifeStage.Ready;
 
     private HandoverTime _advancedAt = clock.Now;
@@ -38,7 +38,7 @@ internal sealed class Departure(
     /// <summary>Whether a packet has come during the leave, or just before it.</summary>
     public bool HasHeard { get; set; }
 
-    /// <summary>Whether members have gone without a leave, and their closed ports may as well be a firewall around this member.</summary>
+    /// <summary>Whether a firewall may isolate this member: no packet has arrived, and some peers have not announced a leave.</summary>
     public bool MayBeBlocked =>
         !HasHeard
         && member.Snapshot.MembershipState.Any(one =>
@@ -48,12 +48,11 @@ internal sealed class Departure(
     /// <summary>The seeds that a search asks.</summary>
     public AskedSeeds SeedsToTell => _tellsSeeds ? seeds() : AskedSeeds.None;
 
-    /// <summary>Notes a reply, and returns whether its sender had been taken for ended.</summary>
+    /// <summary>Records that a member has replied, and returns whether its port had been found closed before.</summary>
     public bool NoteAlive(NodeIdentity other) => _ended.Remove(other);
 
     public void NoteProgress() => _advancedAt = clock.Now;
 
-    /// <param name="question">Makes the request for a member.</param>
     public SuccessorSearch CreateSearch(Func<NodeIdentity, HandoverRequest> question) =>
         new(member, sender, clock, question, () => SeedsToTell, _ended);
 

@@ -1,37 +1,37 @@
 namespace Swim.Host;
 
-/// <summary>How far a <see cref="HandoverRound"/> is. The last three states end it.</summary>
+/// <summary>The progress of a <see cref="HandoverRound"/>. The last three states end the round.</summary>
 internal enum RoundState
 {
-    /// <summary>It asks the known members whether they stay.</summary>
+    /// <summary>The round asks the known members whether they stay.</summary>
     Searching,
 
-    /// <summary>It also asks addresses at which a process may run, because no known member has answered.</summary>
+    /// <summary>The round also asks addresses at which a process may run, because no known member has answered.</summary>
     SearchingUnknownPeers,
 
     /// <summary>A successor confirms one request after another.</summary>
     Transferring,
 
-    /// <summary>A successor has confirmed all.</summary>
+    /// <summary>A successor has confirmed all requests.</summary>
     Confirmed,
 
     /// <summary>No member needs a handover.</summary>
     Needless,
 
-    /// <summary>It has made no progress for its whole time, or the members that may stay cannot take the data.</summary>
+    /// <summary>The round has timed out without progress, or the members that may stay cannot accept the data.</summary>
     GivenUp,
 }
 
 /// <summary>
-/// One attempt of a leaving member to find a successor, and to transfer its unconfirmed data there. If the successor falls silent, the round tries a
-/// further one. It keeps the stalled transfer, because a link may be only slow, and a transfer that began anew each time would never end.
+/// One attempt of a leaving member to find a successor, a member that stays, and to transfer the unconfirmed data there. If the successor falls silent, the
+/// round tries another. The stalled transfer continues, because a link may be only slow, and a transfer that restarted each time would never end.
 /// </summary>
 internal abstract class HandoverRound
 {
-    // If so many successors stall, the fault is likely to be this member's own. Each of them confirms something, which prolongs the stop.
+    // Limits the simultaneous transfers, because each prolongs the stop. If three successors stall, the fault is likely to be this member's own.
     private const int MaxAttempts = 3;
 
-    // On a slow link a request can wait behind a megabyte of contents that the successor has asked for. A stream gives up after this time too.
+    // Limits how long a request may wait in a stream, which on a slow link can be behind a megabyte of contents. A stream has the same timeout.
     private static readonly TimeSpan MaxQueueTime = TimeSpan.FromSeconds(10);
 
     private readonly List<Attempt> _attempts = [];
@@ -57,12 +57,12 @@ internal abstract class HandoverRound
     protected StopTimes Times => new(Member.Options.LeaveTimeout);
     protected TimeSpan AnswerTimeout => Times.AnswerTimeout(Member.Options.Config.ProbeRtt);
 
-    /// <summary>Data that was written before the first lookup of the seeds has ended waits for that lookup.</summary>
+    /// <summary>Whether the search has no member left to ask. With unconfirmed data, the first lookup of the seeds must have ended too.</summary>
     protected bool HasAskedAll => Search.IsExhausted && (Departure.SeedsToTell.AreComplete || !Data.Any);
 
     protected bool IsSuccessorAnswering => _attempts.Exists(one => IsReachable(one, 2 * Times.Stall));
 
-    /// <summary>Whether nothing was confirmed for the time of a handover, and no request may still be waiting in a stream.</summary>
+    /// <summary>Whether nothing was confirmed within the handover's timeout, and no request may still be waiting in a stream.</summary>
     protected bool HasStalled =>
         Departure.StalledFor >= Times.Handover
         && !(
@@ -109,13 +109,13 @@ internal abstract class HandoverRound
         };
     }
 
-    /// <summary>Whether the sender of this reply can take the data in this round.</summary>
+    /// <summary>Returns whether the sender of this reply can accept the data in this round.</summary>
     protected abstract bool IsAble(HandoverReply reply);
 
     /// <summary>Adds to a transfer what the successor may lack.</summary>
     protected abstract void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor);
 
-    /// <summary>Takes a step while no transfer advances, and returns the next state.</summary>
+    /// <summary>Advances the search while no transfer advances, and returns the next state.</summary>
     protected abstract RoundState ContinueSearch();
 
     /// <summary>Returns the state that follows a complete transfer.</summary>
@@ -128,10 +128,10 @@ internal abstract class HandoverRound
         Departure.Clock.GetElapsedTime(attempt.HeardAt) < within
         && !Member.Paths.FailsToDial(attempt.Requests.Peer);
 
-    /// <summary>A ready member is preferred, because a joining member may not have found the rest of its cluster.</summary>
+    /// <summary>Begins a transfer, or returns null. Prefers a ready successor, because a fetching member may not have found its cluster yet.</summary>
     private Attempt? TryBeginTransfer()
     {
-        // A second transfer would only take half of a slow link.
+        // While a successor answers, a second transfer would only use up half of a slow link.
         if (_attempts.Count == MaxAttempts || IsSuccessorAnswering)
         {
             return null;
@@ -178,7 +178,7 @@ internal abstract class HandoverRound
         return null;
     }
 
-    /// <summary>Returns the next state if the transfer is complete.</summary>
+    /// <summary>Advances a transfer, and returns the round's next state if the transfer is complete, or else null.</summary>
     private RoundState? Continue(Attempt attempt)
     {
         attempt.Requests.Advance();

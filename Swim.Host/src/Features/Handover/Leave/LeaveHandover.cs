@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.8: leaves the cluster, and hands over to a member that stays. This class begins one round after another:
+/// R17.8: leaves the cluster, and hands over to a successor, a member that stays. This class begins one round (one attempt to hand over) after another:
 /// <list type="number">
 /// <item>A member with data begins with a <see cref="RoundBeforeLeave"/>, for members of earlier releases.</item>
 /// <item>The <see cref="LeaveRound"/> after the leave hands over the leave itself, the recent leaves of others, and all data.</item>
@@ -17,10 +17,10 @@ internal sealed class LeaveHandover(
     Func<Departure> createDeparture
 ) : Feature
 {
-    // A successor that leaves too needs to know the newest members, which may be the only ones that stay.
+    // How many of the newest members a handover names. A successor that leaves too needs to know them, because they may be the only members that stay.
     private const int NamedNewcomers = 4;
 
-    // Members that run foca confirm nothing, so custom broadcasts are only sent this often before the leave.
+    // How often custom broadcasts are sent before the leave when syncs are off. The count is fixed, because members that run foca confirm nothing.
     private const int BlindBroadcasts = 8;
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(5);
@@ -41,7 +41,7 @@ internal sealed class LeaveHandover(
     /// <summary>Whether a round is in progress. Any thread may read it.</summary>
     public bool HasRound => _round is not null;
 
-    /// <summary>Counts the steps of its rounds, which show that the loop works. Any thread may read it.</summary>
+    /// <summary>Counts the steps of all rounds, so that another thread can see that the loop makes progress.</summary>
     public int Steps => Volatile.Read(ref _steps);
 
     /// <summary>Whether the member had the cluster's state when it began to leave.</summary>
@@ -97,7 +97,7 @@ internal sealed class LeaveHandover(
         }
     }
 
-    /// <summary>Announces the leave now, unless that would end a transfer that no other member can take.</summary>
+    /// <summary>Announces the leave now, unless that would end a transfer that no member could accept after the leave.</summary>
     public void HurryUnlessNeeded()
     {
         if (_round is RoundBeforeLeave { IsNeeded: false })
@@ -134,7 +134,7 @@ internal sealed class LeaveHandover(
         DueAt = _round is null ? DueAt : 0;
     }
 
-    /// <summary>A member that arrives while the last one stops can still get its data.</summary>
+    /// <summary>Begins a further round when a member comes up during the stop, because that member can still receive the data.</summary>
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (
@@ -153,7 +153,7 @@ internal sealed class LeaveHandover(
     {
         if (finding is Finding.WroteLate)
         {
-            // A write after a failure gets the whole time of a round.
+            // A write after a failed round restarts the round's timeout.
             if (_isRetrying)
             {
                 _isRetrying = false;
@@ -164,7 +164,7 @@ internal sealed class LeaveHandover(
         }
     }
 
-    /// <summary>A member that rejoins keeps its items, so its handover ends. The end of a stop does not wait for a repetition that has found nobody.</summary>
+    /// <summary>Cancels the handover when the member rejoins. When the stop ends, gives up a retry that has found no successor.</summary>
     public override void LifeChanged(Life before, Life after)
     {
         if (before.IsDefunct && after.Stage <= LifeStage.Ready)
@@ -319,7 +319,7 @@ internal sealed class LeaveHandover(
         }
     }
 
-    /// <param name="isFirst">Whether no successor has got the records of other members yet.</param>
+    /// <param name="isFirst">Whether no successor has received the records of other members yet.</param>
     private LeaveRound BeginRound(Departure departure, bool isFirst)
     {
         var alive = member.Snapshot.Members.Where(one => one.Status == MemberStatus.Alive);

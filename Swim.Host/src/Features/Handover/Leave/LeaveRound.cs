@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>R17.8: the round of a member that has left. It hands over the leave itself, some records of others, and all unconfirmed data.</summary>
+/// <summary>R17.8: one attempt of a member that has left to hand over its leave, some records of others, and all unconfirmed data.</summary>
 internal sealed class LeaveRound : HandoverRound
 {
     private const int OfferedMembers = 2;
@@ -28,10 +28,10 @@ internal sealed class LeaveRound : HandoverRound
 
     protected override bool IsOutOfTime => HasStalled;
 
-    /// <summary>A joining member waits for the first handover of a member that was ready, but not for its later writes.</summary>
+    /// <summary>Whether a joining member would wait for this round: it waits for a ready member's first handover, but not for later writes.</summary>
     private bool IsAwaited => Departure.WasReady && Data.IsAll && Data.Any;
 
-    /// <summary>A member without data hands over only its leave, so it does not wait for the last silent member.</summary>
+    /// <summary>Whether the search has ended. A member without data hands over only its leave, so it does not wait for every silent member.</summary>
     private bool IsSearchOver =>
         HasData
             ? HasAskedAll && !HasSuccessor
@@ -41,7 +41,7 @@ internal sealed class LeaveRound : HandoverRound
     private RoundState Conclusion =>
         this switch
         {
-            // Only members of earlier releases stay. They know of the leave, but take no data after it.
+            // Only members of earlier releases stay. They know of the leave, but accept no data after a leave.
             { HasFoundMember: true, HasData: true } => RoundState.GivenUp,
             { HasFoundMember: false, Search.IsExhausted: false } => RoundState.GivenUp,
             { HasData: false } => RoundState.Needless,
@@ -57,7 +57,7 @@ internal sealed class LeaveRound : HandoverRound
     private bool IsCertainlyLast =>
         !(_unknownPeers.HasUnexplainedSilence || Departure.MayMissCluster || Departure.MayBeBlocked);
 
-    /// <summary>The question has as many records as fit, because that is all that an earlier release or another leaving member gets.</summary>
+    /// <summary>Returns a status request with as many records as fit, because an earlier release or another leaving member gets nothing else.</summary>
     public override HandoverRequest QuestionFor(NodeIdentity other)
     {
         var instance = Member.Instance;
@@ -112,7 +112,7 @@ internal sealed class LeaveRound : HandoverRound
         return Search.HasLasted(AnswerTimeout) ? RoundState.SearchingUnknownPeers : RoundState.Searching;
     }
 
-    /// <summary>A member that is only paused finds these items in its sockets, even if this one has ended by then.</summary>
+    /// <summary>Sends the newest items to silent members. A paused member finds the items in its sockets, even after this member has ended.</summary>
     private void OfferToSilent()
     {
         var silent = Search.SilentMembers.Take(OfferedMembers);

@@ -3,43 +3,43 @@ using System.Collections.Immutable;
 namespace Swim.Host;
 
 /// <summary>
-/// The members that have left so recently that others may not know. This member may have confirmed their leaves, so it hands those over with
-/// its own. The queue of gossip is not enough for that, because its transmissions can all go to members that have ended.
+/// Tracks the members that have left so recently that others may not know. This member may have confirmed their leaves, so it hands these leaves over with its
+/// own. The queue of gossip is not enough, because all its transmissions can go to members that have ended.
 /// <para>
-/// A record does not say when its member has left. So the leave of a member that was never known here is kept only briefly, or each newcomer would
-/// renew it for the next. A handover then tells the successor how much of each leave's time remains.
+/// A record does not say when its member has left. So the leave of a member that was never known here is kept only briefly, or each newcomer would renew the
+/// leave for the next newcomer. A handover tells the successor how long each leave is still to be kept.
 /// </para>
 /// </summary>
 internal sealed class RecentLeaves(HostedMember member) : Feature
 {
     private const int MaxCount = 2048;
 
-    // A .NET host gives its last requests 30 seconds, and a member that has left needs to know its successors for as long.
+    // The probe periods for which a leave is kept. A .NET host gives its last requests 30 seconds, and a leaver needs to know its successors as long.
     private const int KeptPeriods = 30;
 
     private readonly Dictionary<NodeIdentity, Leave> _leaves = [];
 
-    // A leave whose time was extended is here more than once.
+    // The leaves by their time of expiry. A leave that was extended has several entries.
     private readonly PriorityQueue<NodeIdentity, long> _expiries = new();
     private volatile ImmutableHashSet<NodeIdentity> _identities = [];
 
-    /// <summary>Any thread may read it. A change makes a new object.</summary>
+    /// <summary>The members that have left recently. Any thread may read the set, because a change replaces it.</summary>
     public IReadOnlySet<NodeIdentity> Identities => _identities;
 
-    /// <summary>The latest come first.</summary>
+    /// <summary>The records of the leaves that have not expired, the latest first.</summary>
     public IEnumerable<MemberRecord<NodeIdentity>> All =>
         _leaves
             .Values.Where(one => one.Until > member.Clock.Now)
             .OrderByDescending(one => one.At)
             .Select(one => one.Record);
 
-    /// <summary>As many of the members that have left last as a search asks first.</summary>
+    /// <summary>The members that have left last, at most <see cref="SuccessorSearch.FirstWindow"/>.</summary>
     public IEnumerable<NodeIdentity> Latest =>
         All.Take(SuccessorSearch.FirstWindow).Select(one => one.Identity);
 
     private TimeSpan Period => member.Options.Config.ProbePeriod;
 
-    /// <summary>Where a Down is final, a leave looks like any other Down.</summary>
+    /// <summary>Returns whether a record counts as a leave. With <c>DownIsFinal</c> every Down counts, because a leave looks the same.</summary>
     public static bool IsLeave(MemberRecord<NodeIdentity> record, SwimConfig config) =>
         config.DownIsFinal ? !record.IsActive : record.HasLeft;
 
@@ -55,7 +55,7 @@ internal sealed class RecentLeaves(HostedMember member) : Feature
             ? byte.CreateSaturating((leave.Until - member.Clock.Now) / Period.Ticks)
             : (byte)0;
 
-    /// <summary>Keeps a leave for as long as the member that has handed it over would have.</summary>
+    /// <summary>Keeps a leave for the probe periods that remained at the member that has handed the leave over.</summary>
     public void Extend(MemberRecord<NodeIdentity> record, int periodsLeft)
     {
         var until = member.Clock.After(Math.Min(periodsLeft, KeptPeriods) * Period);

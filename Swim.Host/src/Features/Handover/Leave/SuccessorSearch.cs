@@ -1,10 +1,10 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.8: looks for members that have not left, to which a leaving member can hand over. It asks a few at once, and more for each that has left or
-/// ended and for each round of silence. So it needs few packets while most members stay, and few round trips while most leave.
+/// R17.8: looks for successors, which are members that stay and to which a leaving member can hand over. The search asks a few members at once, and more as
+/// members turn out to be gone or stay silent. So it needs few packets while most members stay, and few round trips while most leave.
 /// </summary>
-/// <param name="question">Makes the request for a member, which also tells it of the leave.</param>
+/// <param name="question">Creates the request for a member. The request also tells that member of the leave.</param>
 /// <param name="seeds">Reads the seeds that may know this member, although it does not know them.</param>
 /// <param name="ended">The members whose ports were found closed, by this search or an earlier one.</param>
 internal sealed class SuccessorSearch(
@@ -16,16 +16,16 @@ internal sealed class SuccessorSearch(
     HashSet<NodeIdentity> ended
 )
 {
-    /// <summary>How many members are asked first. In a small cluster that is all, so they know who has left when they stop themselves.</summary>
+    /// <summary>How many members are asked first. In a small cluster that is all members, so each knows who has left when it stops itself.</summary>
     public const int FirstWindow = 16;
 
-    // Each check of a port takes a socket.
+    // Limits the silent members that are asked at once, because each check of a port uses a socket.
     private const int MaxWindow = 128;
 
-    // The pause between two questions stops growing here, so that a short outage does not use up the time of a stop.
+    // Limits the backoff between two questions, in multiples of Grace, so that a short outage does not use up the time of a stop.
     private const int MaxBackoff = 10;
 
-    // A member that runs answers sooner within a local network.
+    // How long to wait for an answer before asking again or settling. A running member answers sooner within a local network.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan SilentRound = TimeSpan.FromMilliseconds(100);
 
@@ -58,14 +58,14 @@ internal sealed class SuccessorSearch(
             .Concat(seeds().Addresses)
             .Where(one => !_asked.ContainsKey(one) && MayStay(one));
 
-    /// <summary>Whether this search has asked a member, which has left or ended since.</summary>
+    /// <summary>Returns whether this search has asked the member, and has found that the member has left or ended.</summary>
     public bool HasFoundGone(NodeIdentity other) =>
         _asked.TryGetValue(other, out var candidate)
         && (candidate.Reply?.Role == HandoverRole.Left || !MayStay(other));
 
     public bool HasLasted(TimeSpan time) => _asked.Count > 0 && clock.GetElapsedTime(_beganAt) >= time;
 
-    /// <summary>Asks further members, repeats its question to silent ones, and checks whether those have ended.</summary>
+    /// <summary>Asks further members, repeats the question to silent members, and checks whether the silent members have ended.</summary>
     public void Advance()
     {
         var silent = Silent.Count();
@@ -92,7 +92,7 @@ internal sealed class SuccessorSearch(
         }
     }
 
-    /// <summary>Notes what a member has said in the reply to any request. A leave is final, although replies can overtake each other.</summary>
+    /// <summary>Stores a member's reply to any request. A reply that reports a leave is never replaced, because replies can overtake each other.</summary>
     public void Note(HandoverReply reply)
     {
         if (_asked[reply.Sender].Reply?.Role != HandoverRole.Left)
@@ -109,7 +109,7 @@ internal sealed class SuccessorSearch(
 
     private static bool IsSeed(NodeIdentity other) => other == NodeIdentity.Unknown(other.EndPoint);
 
-    /// <summary>A seed that has answered has a record, and is then asked under its identity.</summary>
+    /// <summary>Returns whether a member or seed may still be a successor. A seed that has answered is asked under its identity instead.</summary>
     private bool MayStay(NodeIdentity other) =>
         !ended.Contains(other)
         && (
@@ -118,10 +118,8 @@ internal sealed class SuccessorSearch(
                 : member.Networks.Allows(other) && !member.Aliases.HasLedToKnownMember(other)
         );
 
-    /// <summary>
-    /// Where datagrams do not pass, a proxy that restarts looks like the end of its member. Only this search checks members that are still
-    /// active, and it would lose data by that mistake. Other callers check seeds and members that are Down already, so they need no such test.
-    /// </summary>
+    // Records a closed port as the end of a member, if the path can be trusted: where datagrams do not pass, a restarting proxy looks the same, and that
+    // mistake would lose data. Other callers need no such test, because they check only seeds and members that are Down already.
     private void NoteEnded(NodeIdentity other)
     {
         if (IsSeed(other) || member.Paths.TrustsClosedPort(other, wasConnected: false))

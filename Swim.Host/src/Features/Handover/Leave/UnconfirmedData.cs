@@ -1,18 +1,18 @@
 namespace Swim.Host;
 
-/// <summary>What a leaving member has, and no other member has confirmed. It is the difference between two snapshots.</summary>
+/// <summary>The data of a leaving member that no other member has confirmed: the difference between the current and the confirmed snapshot.</summary>
 internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
 {
     private const int MaxNamed = 5;
 
-    // The system of a paused process keeps about so much for it.
+    // These two limit what is sent to a silent member, because the operating system buffers about this much for a paused process.
     private const int MaxOfferedItems = 64;
     private const int MaxOfferedBytes = 256 << 10;
 
-    // So many bytes of the newest items are sent without asking, because the successor is likely to lack them.
+    // Limits the bytes of the newest items that are sent without asking first, because the successor is likely to lack those items.
     private const int MaxUnaskedBytes = 64 << 10;
 
-    // The notice of such a short content would save less than it costs.
+    // A content up to this length is always sent whole, because a notice would save less than it costs.
     private const int MaxUnaskedLength = 32;
 
     // The items for which a successor had no room (R17.10).
@@ -36,7 +36,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         _dropped.Clear();
     }
 
-    /// <summary>Takes items from a member that stays. They are handed back only together with other data, which does no harm.</summary>
+    /// <summary>Stores items from a member that stays. The items are handed back only together with other data, which does no harm.</summary>
     public void Adopt(SharedItem<NodeIdentity>[] items)
     {
         var wasConfirmed = !Any;
@@ -49,7 +49,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         }
     }
 
-    /// <summary>Whether a member may get all of it, because the application's handler can exclude a member from custom broadcasts.</summary>
+    /// <summary>Returns whether a member may receive all the data. The application's handler can exclude a member from custom broadcasts.</summary>
     public bool Suits(NodeIdentity other) =>
         !BroadcastsOf(member.Snapshot.Data).Any() || member.Instance.AcceptsBroadcasts(other);
 
@@ -90,7 +90,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         }
     }
 
-    /// <summary>Adds all of it, for a receiver that cannot compare its items.</summary>
+    /// <summary>Adds all unconfirmed data to a transfer, for a receiver that cannot compare its items.</summary>
     public void LoadAll(Transfer transfer, SharedData<NodeIdentity> data)
     {
         LoadBroadcasts(transfer, data);
@@ -116,14 +116,14 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
             ];
     }
 
-    /// <summary>Says what no other member is known to have; null if there is nothing.</summary>
+    /// <summary>Describes for the log the data that no other member is known to have; null if there is none.</summary>
     public string? Describe()
     {
         var data = member.Snapshot.Data;
         return Describe(ItemsOf(data), BroadcastsOf(data).Count());
     }
 
-    /// <summary>Says for what no successor had room; null if there is nothing.</summary>
+    /// <summary>Describes for the log the items for which the successor had no room; null if there are none.</summary>
     public string? DescribeDropped() =>
         Describe(_dropped, broadcasts: 0) is { } text
             ? $"{text}; the shared state of the successor has no room for them"
@@ -146,10 +146,8 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
             : null;
     }
 
-    /// <summary>
-    /// R16.12: adds the newest items, and the notices of the others, because a range that differs has mostly items that the successor has.
-    /// Returns the list that gets the items whose contents the successor wants.
-    /// </summary>
+    // R16.12: adds the newest items whole and the other items as notices, because the successor has most items even of a range that differs. Returns a list,
+    // which the replies fill with the items whose contents the successor wants.
     private List<SharedItem<NodeIdentity>> LoadNewest(
         Transfer transfer,
         SharedData<NodeIdentity> data,

@@ -1,11 +1,10 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Looks for processes that a leaving member does not know, before it concludes that it is the last. It gets no gossip after its leave, so a
-/// deployment may have replaced all members that it knows. And a member that has restarted without a seed waits to be found. So it asks its seeds,
-/// the members that it holds Down, and the addresses of recent leaves. A process that answers enters its table.
+/// Looks for processes that a leaving member does not know, before the member concludes that it is the last. A member gets no gossip after its leave, so a
+/// deployment may have replaced all its known peers. And a member that has restarted without a seed waits to be found. So this search asks the seeds, the
+/// members that are Down, and the addresses of recent leaves. A process that answers enters the member table.
 /// </summary>
-/// <param name="departed">The members that have left lately.</param>
 /// <param name="search">Knows the members that this round has already found gone.</param>
 internal sealed class UnknownPeerSearch(
     HostedMember member,
@@ -18,7 +17,7 @@ internal sealed class UnknownPeerSearch(
 {
     private const int MaxAsked = 64;
 
-    // A seed that is alone answers only once it knows of the leave, and the first Announce tells it that.
+    // How many Announces are sent at once. A seed that is alone answers only once it knows of the leave, which it learns from the first Announce.
     private const int Announces = 2;
 
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(10);

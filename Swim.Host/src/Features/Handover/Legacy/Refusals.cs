@@ -1,19 +1,19 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Recognizes the members of earlier releases that stay. One that knows of the leave answers each request with a TurnUndead, unless it has left
-/// itself. Any member does so for an ordinary packet, so only the refusals of several copies of a question count, and only from a member that has
-/// never replied.
+/// Recognizes the members of earlier releases that stay. Such a member refuses each request with a TurnUndead once it knows of the leave, unless it has left
+/// itself. Any member refuses an ordinary packet in that way, so only the refusals of several copies of a question count, and only from a member that has never
+/// replied.
 /// </summary>
 internal sealed class Refusals(UnconfirmedData data)
 {
-    // A mistake would make the member give its data up.
+    // How many copies of a question must be refused. The count is higher with data, because a mistake would make the member give its data up.
     private const int CopiesWithData = 4;
     private const int CopiesWithoutData = 2;
 
     private readonly HashSet<NodeIdentity> _replied = [];
 
-    // For each member, its latest question, and the copies of it after which a refusal has come.
+    // For each member, the number of the latest question, and the copies of that question after which a refusal has arrived.
     private readonly Dictionary<NodeIdentity, (uint Number, HashSet<int> Copies)> _refused = [];
 
     public void OnReply(HandoverReply reply, SuccessorSearch search)

@@ -1,15 +1,15 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.8: hands the data to a member of an earlier release, which takes nothing from a member that has left. So this round delays the leave. It
-/// ends after one round trip if it finds no such member.
+/// R17.8: hands the data to a member of an earlier release, which accepts nothing from a member that has left. So this round (one attempt to hand over) delays
+/// the leave. The round ends after one round trip if it finds no such member.
 /// </summary>
 internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
     : HandoverRound(member, departure)
 {
     private readonly HandoverTime _beganAt = departure.Clock.Now;
 
-    /// <summary>Whether a transfer is under way that no member could take after the leave.</summary>
+    /// <summary>Whether a transfer is under way that no member could accept after the leave.</summary>
     public bool IsNeeded => HasSuccessor && !HasStalled && Search.Found.All(IsAble);
 
     protected override bool IsOutOfTime => IsLate && !IsNeeded;

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.9: ends a partition for a member that has left, while its application stops. Its core asks nobody any more, so this class calls the
-/// members that it holds Down, and its seeds while no member gives it news. A process that answers becomes active in its table.
+/// R17.9: ends a partition for a member that has left, while its application stops. The core no longer contacts anybody, so this class polls the members that
+/// are Down, and the seeds while no member sends news. A process that answers becomes active in the member table.
 /// </summary>
 /// <param name="hasNews">Whether a member has answered the latest request for news.</param>
 internal sealed class DownMemberPolling(
@@ -14,7 +14,7 @@ internal sealed class DownMemberPolling(
 {
     private const int PollsInPeriod = 4;
 
-    // Further addresses take turns.
+    // Limits the addresses in one poll. Further addresses are polled in turn.
     private const int MaxPolled = 16;
 
     private int _polls;
@@ -33,10 +33,7 @@ internal sealed class DownMemberPolling(
         && !RecentLeaves.IsLeave(record, member.Options.Config)
         && member.Snapshot.StandingOf(record.Identity) == Standing.Silent;
 
-    /// <summary>
-    /// R13.3: tells a member that has answered that it is Down here, which the core of a member that has left does not do. That member refutes it,
-    /// and answers with its new incarnation.
-    /// </summary>
+    /// <summary>R13.3: tells a member that has answered that it is Down here, so that it refutes. The core does not do so after the leave.</summary>
     public void AnswerRefusal(NodeIdentity other)
     {
         if (

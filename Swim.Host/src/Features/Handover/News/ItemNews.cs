@@ -3,14 +3,14 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// R17.9: brings a stopping member the application's values and events that it lacks. Its request for news has the checksums of its items, and the
-/// reply has the notices of the ranges that differ. The next request names the notices whose contents it wants. No member keeps a list of changes,
-/// so the asker can turn to any member, and misses nothing after an interruption.
+/// R17.9: brings a stopping member the application's values and events that it lacks. A request has the checksums of the member's items, and the reply has the
+/// notices (items without their content) of the ranges that differ. The next request names the notices whose contents are wanted. No member keeps a list of
+/// changes, so the asker can turn to any member, and misses nothing after an interruption.
 /// </summary>
-/// <param name="adopt">Takes items that the member need not hand over, because a member that stays has them.</param>
+/// <param name="adopt">Stores items that the member need not hand over, because a member that stays has them.</param>
 internal sealed class ItemNews(HostedMember member, Action<SharedItem<NodeIdentity>[]> adopt)
 {
-    // A range that keeps differing is named in each reply.
+    // Limits the bytes of the notices in a reply, because a range that keeps differing is named in each reply.
     private const int MaxNoticeBytes = 16 << 10;
     private const int MaxWanted = 256;
 
@@ -18,8 +18,8 @@ internal sealed class ItemNews(HostedMember member, Action<SharedItem<NodeIdenti
     private (uint Number, long Until, bool HasWanted)? _asked;
 
     /// <summary>Returns the items for the reply to a request.</summary>
-    /// <param name="request">Its number chooses the range to begin with, so that all ranges get their turn.</param>
-    /// <param name="room">The bytes that the reply has.</param>
+    /// <param name="request">The request. Its number chooses the first range, so that all ranges get their turn.</param>
+    /// <param name="room">The bytes that are available in the reply.</param>
     public static SharedItem<NodeIdentity>[] Answer(
         HostedMember member,
         HandoverNote request,
@@ -47,7 +47,7 @@ internal sealed class ItemNews(HostedMember member, Action<SharedItem<NodeIdenti
         return [.. contents, .. notices];
     }
 
-    /// <summary>Adds the question for items to a request, unless the answer to an earlier one may be on its way.</summary>
+    /// <summary>Adds the checksums and the wanted notices to a request, unless the answer to an earlier request may still arrive.</summary>
     public HandoverRequest AddQuestion(HandoverRequest request, uint number)
     {
         if (member.Clock.Now < _asked?.Until)
@@ -65,7 +65,7 @@ internal sealed class ItemNews(HostedMember member, Action<SharedItem<NodeIdenti
         };
     }
 
-    /// <summary>Takes the items of a reply, and returns whether to ask again at once.</summary>
+    /// <summary>Stores the items of a reply, and returns whether to ask again at once.</summary>
     public bool TryAccept(HandoverReply reply)
     {
         var arrived = Array.FindAll(reply.Items, item => !item.IsNotice && IsLacking(item));
@@ -79,11 +79,11 @@ internal sealed class ItemNews(HostedMember member, Action<SharedItem<NodeIdenti
         _asked = null;
         _wanted = [.. reply.Items.Where(item => item.IsNotice && IsLacking(item)).Take(MaxWanted)];
 
-        // The core refuses an item for which it has no room, and asking for that again and again would not help.
+        // Ask again only after progress, because the core refuses an item for which it has no room, however often the item is requested.
         return _wanted.Length > 0 && (!asked.HasWanted || Array.Exists(arrived, item => !IsLacking(item)));
     }
 
-    /// <summary>A member that has left answers no query, and takes no part in what Swim's own states decide.</summary>
+    /// <summary>Returns whether an item is a value or event of the application. A member that has left needs no queries or states of Swim.</summary>
     private static bool IsOfApplication(SharedItem<NodeIdentity> item) =>
         item.Kind is SharedItemKind.State or SharedItemKind.Event
         && !item.Key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal);

@@ -1,16 +1,15 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.9: keeps a member that has left informed while its application stops. Such a member gets no gossip, but its last requests still send
-/// messages and removals, and in a deployment their receivers have only just started. They also read values and events,
-/// which <see cref="ItemNews"/> brings.
+/// R17.9: keeps a member that has left informed while its application stops. Such a member gets no gossip, but its last requests still send messages and
+/// removals, and in a deployment their receivers have only just started. Those requests also read values and events, which <see cref="ItemNews"/> brings.
 /// </summary>
 internal sealed class NewsRequests(HostedMember member, HandoverSender sender, LeaveHandover leaving)
     : Feature
 {
     private const int RequestsInPeriod = 5;
 
-    // Most applications have stopped by then, and never ask.
+    // The delay of the first request for news. Most applications have stopped by then, and never ask.
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly List<NodeIdentity> _newcomers = [];
@@ -76,7 +75,7 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender, L
             return;
         }
 
-        // A newcomer knows its own metadata best. It needs that of this member to answer its messages, and the leave to interpret its end.
+        // A newcomer knows its own metadata best. It needs this member's metadata to answer messages, and the leave to interpret this member's end.
         foreach (var newcomer in _newcomers)
         {
             var own = member.Snapshot.Data.MetadataOf(member.Identity);
@@ -94,7 +93,7 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender, L
         DueAt = _askAt;
     }
 
-    /// <summary>Most of the known members may have ended since the leave, so a member that has answered is asked again.</summary>
+    /// <summary>Asks the member that has answered last, or else a random member, because most known members may have ended since the leave.</summary>
     private void AskAnyone()
     {
         if (_source is { } source && member.IsActive(source))
@@ -110,7 +109,7 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender, L
         _source = null;
     }
 
-    /// <summary>A member that has left before it was ready would get the events from before its start.</summary>
+    /// <summary>Requests news. Only a member that was ready asks for items, because any other would get events from before its start.</summary>
     private void Ask(NodeIdentity other)
     {
         var number = sender.DrawNumber();

@@ -1,17 +1,17 @@
 namespace Swim.Host;
 
-/// <summary>R17.9: the members whose records or metadata have just changed, which members that have left ask for.</summary>
+/// <summary>R17.9: tracks the members whose records or metadata have just changed, to answer the requests for news of members that have left.</summary>
 internal sealed class RecentChanges(HostedMember member, HandoverSender sender) : Feature
 {
     private const int MaxCount = 256;
 
-    // It covers the time in which gossip reaches all members, because an asker may have to turn to another one.
+    // The probe periods for which a change is kept. They cover the time in which gossip reaches all members, because an asker may turn to any member.
     private const int KeptPeriods = 3;
 
     private readonly Queue<(NodeIdentity Member, long Until)> _changes = [];
     private readonly List<(NodeIdentity Member, long Until)> _askers = [];
 
-    /// <summary>The members that rely on this one for their news. It names other members to them when it leaves itself.</summary>
+    /// <summary>The members that rely on this member for news. When this member leaves, it names other members to them.</summary>
     public IEnumerable<NodeIdentity> Askers =>
         _askers.Where(one => one.Until > member.Clock.Now).Select(one => one.Member);
 
@@ -26,14 +26,14 @@ internal sealed class RecentChanges(HostedMember member, HandoverSender sender) 
         _changes.Enqueue((occurred.Identity, DueAt));
     }
 
-    /// <summary>The latest change has expired.</summary>
+    /// <summary>Clears the changes. The tick is due only when the latest change has expired.</summary>
     public override void Tick()
     {
         _changes.Clear();
         _changes.TrimExcess();
     }
 
-    /// <summary>Returns this member, which the asker may know without its metadata, and as many of the latest changes as fit into one packet of a stream.</summary>
+    /// <summary>Returns this member's record and metadata, which the asker may lack, and as many of the latest changes as fit a stream's packet.</summary>
     public HandoverRequest Answer(NodeIdentity asker)
     {
         _askers.RemoveAll(one => one.Member == asker);

@@ -1,12 +1,9 @@
 namespace Swim.Host;
 
-/// <summary>
-/// R17.4: two members tell each other what remains of the lifetimes of some values, and both keep the shorter time. A message takes time to
-/// arrive, so no value expires early by that.
-/// </summary>
+/// <summary>R17.4: two members exchange the remaining lifetimes of values, and both keep the shorter. Delays cannot make a value expire early.</summary>
 internal static class AgeComparison
 {
-    // It stands for a version that the sender does not have, and is longer than any lifetime.
+    // The lifetime that is reported for a version that the sender does not have. It is longer than any real lifetime.
     private const uint Unknown = uint.MaxValue;
 
     public static int SizeOf(SharedItem<NodeIdentity> state) =>

@@ -2,7 +2,7 @@ using Swim.Core;
 
 namespace Swim.Host;
 
-/// <summary>Takes the records and items in the requests of other members, and replies. No reply to a datagram is longer than its request (R18.4).</summary>
+/// <summary>Stores the records and items in the requests of other members, and replies. No reply to a datagram is longer than its request (R18.4).</summary>
 internal sealed class HandoverAnswers(
     HostedMember member,
     HandoverSender sender,
@@ -13,7 +13,7 @@ internal sealed class HandoverAnswers(
     JoinHandover joining
 )
 {
-    // R18.4: so many unknown members can be introduced by handovers in one probe period.
+    // R18.4: limits the unknown members that handovers can add to the table in one probe period.
     private const int MaxIntroductions = 64;
 
     private long _periodEndsAt;
@@ -82,7 +82,7 @@ internal sealed class HandoverAnswers(
         }
     }
 
-    /// <summary>A whole item that has room was either taken, or is an event that this member has forgotten.</summary>
+    /// <summary>Returns whether to report an item as lacking: a notice if its content is missing, and a whole item only if there was no room.</summary>
     private bool Lacks(SharedItem<NodeIdentity> item)
     {
         var data = member.Snapshot.Data;
@@ -169,7 +169,7 @@ internal sealed class HandoverAnswers(
         }
     }
 
-    /// <summary>R18.4: the news are longer than their request, so only a stream gets them.</summary>
+    /// <summary>R18.4: sends the recent changes, but only over a stream, because the news are longer than their request.</summary>
     private void SendNews(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)
     {
         var asker = packet.Header.Source;
@@ -195,7 +195,7 @@ internal sealed class HandoverAnswers(
             _ => [],
         };
 
-    /// <summary>R17.3: the table keeps an answer under the member that has asked, and only a stream shows that the request is that member's.</summary>
+    /// <summary>R17.3: sends the query answer that is stored for the asker, but only over a stream, because only a stream proves who is asking.</summary>
     private void SendWaitingAnswer(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)
     {
         if (

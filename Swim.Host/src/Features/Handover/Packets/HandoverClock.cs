@@ -14,10 +14,8 @@ internal readonly record struct HandoverTime(TimeSpan SinceStart)
     public static bool operator >=(HandoverTime left, HandoverTime right) => right <= left;
 }
 
-/// <summary>The time of handovers. It keeps running when a test has stopped the member's clock, so that such a member still starts and stops.</summary>
-/// <param name="loop">
-/// The member's clock, if the time in which the member's own loop stands still is not to count. The loop must then read this clock all the time.
-/// </param>
+/// <summary>The clock of handovers. It keeps running when a test has stopped the member's clock, so that such a member still starts and stops.</summary>
+/// <param name="loop">The member's clock, to exclude the time in which the loop is paused. The loop must then read the time constantly.</param>
 internal sealed class HandoverClock(TimeProvider running, MemberClock? loop = null)
 {
     private static readonly TimeSpan MaxStep = TimeSpan.FromMilliseconds(100);

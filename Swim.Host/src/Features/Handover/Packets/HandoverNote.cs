@@ -3,13 +3,13 @@ namespace Swim.Host;
 /// <summary>What a request of a handover asks of its receiver. <c>spec/wire-format.md</c> has the bodies.</summary>
 internal enum HandoverKind : byte
 {
-    /// <summary>Asks for the digest of its items, and for how long it has been ready.</summary>
+    /// <summary>Asks for the digest of the receiver's items, and for how long the receiver has been ready.</summary>
     Status,
 
-    /// <summary>Asks which ranges of its items differ from the sender's.</summary>
+    /// <summary>Asks which ranges of the receiver's items differ from the sender's.</summary>
     Compare,
 
-    /// <summary>Asks the receiver only to take the records and items of the packet. It takes them from requests of the other kinds too.</summary>
+    /// <summary>Asks the receiver only to store the records and items of the packet, as it does for the other kinds too.</summary>
     Store,
 
     /// <summary>Compares remaining lifetimes.</summary>
@@ -28,23 +28,23 @@ internal enum HandoverRole : byte
     /// <summary>The note is a request.</summary>
     None,
 
-    /// <summary>It may still lack the cluster's items.</summary>
+    /// <summary>The sender may still lack the cluster's items.</summary>
     Fetching,
     Ready,
 
-    /// <summary>It takes nothing any more.</summary>
+    /// <summary>The sender has left, and stores no further items.</summary>
     Left,
 }
 
-/// <summary>R17.7: what a member that was ready and has left says in a request for the status, so that a joining member knows how long to wait.</summary>
+/// <summary>R17.7: the progress that a leaver which was ready reports in a status request, so that a joining member knows how long to wait.</summary>
 internal enum LeaverSign : byte
 {
     None,
 
-    /// <summary>It has items that no member has confirmed.</summary>
+    /// <summary>The leaver has items that no member has confirmed.</summary>
     IsHandingOver,
 
-    /// <summary>The receiver has confirmed all its items.</summary>
+    /// <summary>The receiver has confirmed all items of the leaver.</summary>
     HasHandedOver,
 }
 
@@ -71,7 +71,7 @@ internal sealed record HandoverNote(
     private const string Key = SharedItem.ReservedPrefix + "handover";
     private const int HeadSize = 6;
 
-    /// <summary>Returns null if the item is no note, or one that this release does not know.</summary>
+    /// <summary>Reads the note in an item. Returns null if the item is no note, or a note that this release does not know.</summary>
     public static HandoverNote? Of(SharedItem<NodeIdentity> item)
     {
         if (item is not { Kind: SharedItemKind.Answer, Key: Key })
@@ -86,7 +86,7 @@ internal sealed record HandoverNote(
         return reader.HasFailed ? null : new(kind, role, number, item.Content[HeadSize..]);
     }
 
-    /// <param name="asker">The owner of a request and of its reply, so that the reply is not longer for its owner's address (R18.4).</param>
+    /// <param name="asker">The item's owner in both request and reply, so that a longer address cannot make the reply longer (R18.4).</param>
     public SharedItem<NodeIdentity> ToItem(NodeIdentity asker)
     {
         var writer = new FieldWriter(HeadSize + Body.Length);

@@ -3,10 +3,10 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// Takes the packets of handovers before the core sees them, because the core believes nothing from a member that has left (R9.4). It gives
-/// requests to <see cref="HandoverAnswers"/>, and replies to the handovers that wait for them.
+/// Intercepts the packets of handovers before the core sees them, because the core ignores a member that has left (R9.4). Passes requests to
+/// <see cref="HandoverAnswers"/>, and replies to the handovers that wait for them.
 /// </summary>
-/// <param name="gossiped">Gets the items of each datagram of gossip, because the instance has only this one tap.</param>
+/// <param name="gossiped">Is called with the items of each datagram of gossip, because this class is the instance's only packet tap.</param>
 internal sealed class HandoverReceiver(
     HostedMember member,
     HandoverSender sender,
@@ -16,15 +16,15 @@ internal sealed class HandoverReceiver(
     Action<NodeIdentity, ArraySegment<SharedItem<NodeIdentity>>> gossiped
 ) : Feature, IPacketTap<NodeIdentity>
 {
-    // The instance is busy while it offers a packet, so the packet waits here until that call has returned.
+    // The handler of the present packet. It runs after the instance's step, because the instance is busy while it offers a packet.
     private Action? _afterStep;
 
     public required Action<HandoverReply> Replied { get; init; }
 
-    /// <summary>Gets each member that has answered with a TurnUndead.</summary>
+    /// <summary>Is called with each member that has answered with a TurnUndead.</summary>
     public required Action<NodeIdentity> Refused { get; init; }
 
-    /// <summary>Gets each packet of a sync or of a handover that may have items, before the core takes it.</summary>
+    /// <summary>Is called with each packet of a sync or of a handover that may have items, before the core handles the packet.</summary>
     public required Action<Packet<NodeIdentity>> Offered { get; init; }
 
     public bool TryDeferRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
@@ -112,10 +112,8 @@ internal sealed class HandoverReceiver(
         };
     }
 
-    /// <summary>
-    /// A member that joins gets large events without their contents. If gossip still carries such an event, older members may lack it, and a
-    /// majority of new members would end its spread. So those fetch the content, and pass the event on.
-    /// </summary>
+    // Returns a handler that fetches the contents of gossiped events and passes the events on. A joining member gets large events without contents. If gossip
+    // still carries such an event, older members may lack it, and a majority of new members would otherwise end its spread.
     private Action CompletionOf(NodeIdentity source, ArraySegment<SharedItem<NodeIdentity>> items) =>
         () =>
         {
@@ -136,7 +134,7 @@ internal sealed class HandoverReceiver(
         }
     }
 
-    /// <summary>Takes the answer to a query of this member, whose core takes no items since the leave.</summary>
+    /// <summary>Delivers the answer to a query of this member, or requests its content, because the core accepts no items after the leave.</summary>
     private void OnLateAnswer(NodeIdentity source, SharedItem<NodeIdentity> answer)
     {
         var query = new SharedItem<NodeIdentity>(

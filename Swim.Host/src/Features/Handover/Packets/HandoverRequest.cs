@@ -1,21 +1,21 @@
 namespace Swim.Host;
 
-/// <summary>One packet of a handover, which its receiver confirms. Repeating it does no harm.</summary>
+/// <summary>One packet of a handover, which the receiver confirms. Repeating a request does no harm.</summary>
 internal sealed record HandoverRequest(HandoverKind Kind, ReadOnlyMemory<byte> Body = default)
 {
     public static HandoverRequest Status { get; } = StatusWith(LeaverSign.None);
 
-    /// <summary>Whether it takes a stream although it would fit into a datagram.</summary>
+    /// <summary>Whether the request is sent over a stream even if it fits into a datagram.</summary>
     public bool NeedsStream { get; init; } = Kind is HandoverKind.Collect or HandoverKind.News;
 
     public MemberRecord<NodeIdentity>[] Records { get; init; } = [];
 
     public SharedItem<NodeIdentity>[] Items { get; init; } = [];
 
-    /// <summary>They go ahead in a packet of their own, because no kind of packet carries both broadcasts and items.</summary>
+    /// <summary>The custom broadcasts. They are sent first in a separate packet, because no kind of packet carries both broadcasts and items.</summary>
     public ReadOnlyMemory<byte>[] Broadcasts { get; init; } = [];
 
-    /// <summary>Gets the body of the reply, unless its sender has left.</summary>
+    /// <summary>Is called with the body of the reply, unless the reply's sender has left.</summary>
     public Action<ReadOnlyMemory<byte>>? Replied { get; init; }
 
     public static HandoverRequest StatusWith(LeaverSign sign)
@@ -42,6 +42,6 @@ internal record HandoverReply(
 
     public virtual bool Answers(uint number) => Number == number;
 
-    /// <summary>The latest time from which the sender of this reply to a <see cref="HandoverKind.Status"/> can have been ready.</summary>
+    /// <summary>Returns the time since which the sender of this reply to a <see cref="HandoverKind.Status"/> has certainly been ready.</summary>
     public virtual HandoverTime ReadySince(HandoverTime now) => now - HandoverStatus.Read(Body).ReadyFor;
 }

@@ -3,23 +3,23 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// Writes the packets of handovers.
+/// Writes and sends the packets of handovers.
 /// <para>
-/// A request is a <c>SyncReply</c> that asks for the last few places of a sync. So a member of an earlier release takes its records and items,
-/// and confirms them with a nearly empty <c>SyncRecords</c>, whose first place repeats a part of the request's number.
+/// A request is a <c>SyncReply</c> that asks for the last few places (positions) of a sync. So a member of an earlier release stores the request's records and
+/// items, and confirms them with a nearly empty <c>SyncRecords</c>, whose first place repeats a part of the request's number.
 /// </para>
 /// </summary>
 internal sealed class HandoverSender(HostedMember member)
 {
     public const uint LastPlaces = 0xFFFF_0000;
 
-    // A member ignores an answer for which it has not asked.
+    // The key of an item that only pads a request. The item is an answer, because a member ignores an answer for which it has not asked.
     private const string PaddingKey = SharedItem.ReservedPrefix + "padding";
 
-    // As for syncs, a datagram stays within what every network with IPv6 carries.
+    // Limits a datagram to what every network with IPv6 carries, as for syncs.
     private const int MaxDatagramSize = 1200;
 
-    // The count of the records, which a packet without records lacks.
+    // The bytes of the record count, which a packet without records omits.
     private const int CountSize = 2;
 
     private ulong _random = member.Options.ChooseRandomSeed();
@@ -28,7 +28,7 @@ internal sealed class HandoverSender(HostedMember member)
 
     private int DatagramSize => Math.Min(MaxDatagramSize, Instance.Config.MaxPacketSize);
 
-    /// <summary>Draws a number that a sender who only claims an address cannot guess.</summary>
+    /// <summary>Returns a random number for a request, which a sender with a forged address cannot guess.</summary>
     public uint DrawNumber()
     {
         _random = DigestModule.ofRecord(_random, 0);
@@ -43,7 +43,7 @@ internal sealed class HandoverSender(HostedMember member)
         return size - Instance.SizeOf(PacketOf(peer, 0, new(HandoverKind.Store))) - CountSize;
     }
 
-    /// <summary>Returns the channel that the request has taken.</summary>
+    /// <summary>Sends a request, and returns the channel that was chosen.</summary>
     public PacketChannel Send(NodeIdentity peer, uint number, HandoverRequest request)
     {
         if (request.Broadcasts.Length > 0)

@@ -4,7 +4,7 @@ using Swim.Core;
 
 namespace Swim.Host;
 
-/// <summary>Finds in one round trip the ranges in which the items of two members differ, so that a member that leaves sends only those.</summary>
+/// <summary>Finds in one round trip the ranges in which the items of two members differ, so that a leaving member sends only those ranges.</summary>
 internal static class ItemComparison
 {
     /// <param name="data">The items of the member that asks.</param>
@@ -59,7 +59,7 @@ internal static class ItemComparison
             : data.Items.Where(item => !isEqual[data.RangeOf(item, isEqual.Length)]);
     }
 
-    /// <summary>Returns no bits if the checksums are not those of a possible number of ranges.</summary>
+    /// <summary>Returns a bit for each range, set if the checksums are equal; no bits if the number of checksums is invalid.</summary>
     private static BitArray Compare(SharedData<NodeIdentity> data, ReadOnlySpan<byte> checksums)
     {
         var ranges = checksums.Length / sizeof(uint);

@@ -1,16 +1,16 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Carries a long item in datagrams where no stream passes. A leaving member sends the pieces to its successor (R17.8), and a joining member asks
-/// for them (R17.7). The static members write the requests, and an instance serves those of other members and puts pieces together. Two members
-/// have one item on its way at a time.
+/// Carries a long item in datagrams where no stream passes. A leaving member sends the pieces to its successor (R17.8), and a joining member asks for pieces
+/// (R17.7). The static members write the requests, and an instance serves the requests of other members and reassembles the pieces. Only one item at a time is
+/// in transit between two members.
 /// </summary>
 internal sealed class ItemPieces(HostedMember member) : Feature
 {
     private const string PieceKey = SharedItem.ReservedPrefix + "piece";
     private const string BlankKey = SharedItem.ReservedPrefix + "blank";
 
-    // Each takes up to 128 KiB. The piece of a further member drops the oldest item.
+    // Limits the peers with an item in transit, because each item needs up to 128 KiB. A piece from a further peer evicts the oldest item.
     private const int MaxPeers = 64;
 
     private const int MinPieceLength = 64;
@@ -19,7 +19,7 @@ internal sealed class ItemPieces(HostedMember member) : Feature
 
     private readonly List<Assembly> _assemblies = [];
 
-    // The value that each joining member is fetching. It is kept, because a key can change faster than its pieces travel.
+    // The value that each joining member is fetching. The value is kept here, because a key can change faster than its pieces travel.
     private readonly List<(NodeIdentity Asker, SharedItem<NodeIdentity> Value)> _served = [];
 
     /// <summary>What the reply to a piece or a blank says. A member of an earlier release ignores both, and its reply is empty.</summary>
@@ -30,7 +30,7 @@ internal sealed class ItemPieces(HostedMember member) : Feature
         /// <summary>The receiver has stored the piece, or has looked for the value of the blank.</summary>
         Stored,
 
-        /// <summary>The receiver has the whole item, or a later one.</summary>
+        /// <summary>The receiver has the whole item, or a later version.</summary>
         Complete,
 
         /// <summary>The receiver has no room for the item (R17.10).</summary>
@@ -39,7 +39,7 @@ internal sealed class ItemPieces(HostedMember member) : Feature
 
     /// <summary>Returns the requests that send an item, or none if a datagram has too little room.</summary>
     /// <param name="room">The bytes that a datagram has for the body and the items of a request.</param>
-    /// <param name="received">Gets the receipt of each piece.</param>
+    /// <param name="received">Is called with the receipt of each piece.</param>
     public static IEnumerable<HandoverRequest> Split(
         HostedMember member,
         SharedItem<NodeIdentity> item,
@@ -64,7 +64,7 @@ internal sealed class ItemPieces(HostedMember member) : Feature
     /// <summary>Returns the notice of the item that a piece belongs to; null if the piece is damaged.</summary>
     public static SharedItem<NodeIdentity>? NoticeOf(SharedItem<NodeIdentity> piece) => Read(piece)?.Notice;
 
-    /// <summary>Returns the piece for a blank, which is not longer than the blank. It can be of another version, and a key without a value has none.</summary>
+    /// <summary>Returns the piece that a blank requests, no longer than the blank and possibly of another version; none if the key has no value.</summary>
     public SharedItem<NodeIdentity>[] Fill(NodeIdentity asker, SharedItem<NodeIdentity> blank)
     {
         if (
@@ -80,7 +80,7 @@ internal sealed class ItemPieces(HostedMember member) : Feature
         return room < 0 ? [] : [PieceOf(PieceKey, value, offset, Math.Min(room, value.Length - offset))];
     }
 
-    /// <summary>Stores a piece, and takes its item once that is whole.</summary>
+    /// <summary>Stores a piece, and passes the item to the core once all pieces have arrived.</summary>
     public Receipt Store(NodeIdentity source, SharedItem<NodeIdentity> piece)
     {
         if (Read(piece) is not var (notice, offset, bytes) || member.IsDefunct)
@@ -114,7 +114,7 @@ internal sealed class ItemPieces(HostedMember member) : Feature
         return Receipt.Complete;
     }
 
-    /// <summary>No piece and no blank has come for a long time, so their senders have ended or are done.</summary>
+    /// <summary>Drops all items in transit. The tick is due only after a long time without pieces or blanks, when their senders are gone or done.</summary>
     public override void Tick()
     {
         _assemblies.Clear();

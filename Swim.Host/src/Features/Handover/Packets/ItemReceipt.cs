@@ -2,16 +2,16 @@ using System.Collections;
 
 namespace Swim.Host;
 
-/// <summary>Gets the items of a request that has been answered, and those of them that its receiver may lack.</summary>
+/// <summary>Is called with the items of an answered request, and with those items that the receiver may lack.</summary>
 internal delegate void ItemsAnswered(SharedItem<NodeIdentity>[] sent, SharedItem<NodeIdentity>[] lacking);
 
 /// <summary>
-/// R17.8: the reply to a request with states or events, which says which of them the receiver lacks. For a notice that means that it wants the
-/// content (R16.12), and for a whole item that it had no room (R17.10).
+/// R17.8: the reply to a request with states or events, which says which items the receiver lacks. For a notice (an item without its content), the receiver
+/// wants the content (R16.12). For a whole item, the receiver had no room (R17.10).
 /// </summary>
 internal static class ItemReceipt
 {
-    /// <summary>The reply is shorter than the items of its request (R18.4).</summary>
+    /// <summary>Writes a count and one bit for each item, so the reply is shorter than the items of its request (R18.4).</summary>
     public static byte[] Write(
         IEnumerable<SharedItem<NodeIdentity>> items,
         Func<SharedItem<NodeIdentity>, bool> lacks
@@ -26,19 +26,19 @@ internal static class ItemReceipt
         return writer.ToArray();
     }
 
-    /// <summary>Returns those of the items of a request that its receiver may lack.</summary>
+    /// <summary>Returns the items of a request that the receiver may lack.</summary>
     public static SharedItem<NodeIdentity>[] Read(
         ReadOnlyMemory<byte> reply,
         SharedItem<NodeIdentity>[] items
     )
     {
-        // A member of an earlier release takes whole items, and says nothing of notices.
+        // A member of an earlier release stores whole items, and reports nothing about notices.
         if (reply.IsEmpty)
         {
             return Array.FindAll(items, item => item.IsNotice);
         }
 
-        // A receiver leaves out an item whose version it does not believe (R17.2), and its bits then belong to other items.
+        // A receiver omits an item whose version it rejects (R17.2). The bits then belong to other items, so all items count as lacking.
         var reader = new FieldReader(reply.Span);
         var count = reader.ReadNumber<ushort>();
         var flags = new BitArray(reader.Rest.ToArray());

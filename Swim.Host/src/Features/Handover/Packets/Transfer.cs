@@ -1,12 +1,12 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Sends one member a series of requests, and repeats each until it is confirmed. The series has stages, and a stage begins when the one before
-/// it is confirmed. So the age of a value, for example, cannot overtake the value.
+/// Sends one member a series of requests, and repeats each request until it is confirmed. The series has stages, and a stage begins when the previous stage is
+/// confirmed. So the age of a value, for example, cannot overtake the value.
 /// <para>
-/// A stream may be only slow, and copies of long requests would make it slower. So when a stream is silent, an empty request follows the others.
-/// A stream keeps their order, so the confirmation of that barrier shows that the requests before it were lost, and only then are they repeated.
-/// If the barrier gets no answer either, their items also take a <see cref="UdpFallback"/>.
+/// A stream may be only slow, and copies of long requests would make it slower. So when a stream is silent, an empty request, the barrier, follows the others.
+/// A stream keeps the order, so the confirmation of the barrier shows that the earlier requests were lost, and only then are they repeated. If the barrier gets
+/// no answer either, their items are also sent by a <see cref="UdpFallback"/>.
 /// </para>
 /// </summary>
 internal sealed class Transfer(
@@ -16,16 +16,16 @@ internal sealed class Transfer(
     NodeIdentity peer
 )
 {
-    // So many of the largest requests take half of the queue of a stream.
+    // Limits the unconfirmed requests. Eight of the largest requests fill half of the queue of a stream.
     private const int MaxWindow = 8;
 
-    // A slow link must confirm one request within the time for which a leaving member waits.
+    // Limits the bytes of one request on a stream, because a slow link must confirm a request before a leaving member times out.
     private const int StreamRoom = SharedItem.MaxLength;
 
-    // The first requests of a stage are datagrams, because those need no connection. The rest takes a stream once a barrier has passed.
+    // How many requests of a stage are datagrams, which need no connection. The rest uses a stream once a barrier has been confirmed.
     private const int MaxDatagrams = 32;
 
-    // The pause between the copies of a datagram stops growing here, so that a short outage does not use up the time of a stop.
+    // Limits the backoff between the copies of a datagram, in multiples of DatagramTimeout, so that a short outage does not use up the time of a stop.
     private const int MaxBackoff = 4;
 
     private static readonly TimeSpan DatagramTimeout = TimeSpan.FromMilliseconds(50);
@@ -40,7 +40,7 @@ internal sealed class Transfer(
     private Barrier? _barrier;
     private HandoverTime _barrierAt;
 
-    // Since when requests have been on the stream without any confirmation there; null if none is.
+    // Since when requests have waited on the stream without any confirmation; null if no request is waiting.
     private HandoverTime? _silentSince;
     private bool _wantsStream;
     private bool _hasStream;
@@ -49,17 +49,17 @@ internal sealed class Transfer(
 
     public bool IsDone => _stages.Count == 0;
 
-    /// <summary>The items that it leaves out, because they need a stream and this member has none.</summary>
+    /// <summary>The items that the transfer omits, because they need a stream and this member has streams off.</summary>
     public List<SharedItem<NodeIdentity>> Omitted { get; } = [];
 
-    /// <summary>When it began, or got its latest confirmation.</summary>
+    /// <summary>When the transfer began, or got its latest confirmation.</summary>
     public HandoverTime AdvancedAt { get; private set; } = clock.Now;
 
     public int DatagramRoom => sender.RoomIn(PacketChannel.Datagram, peer);
 
     public void Add(params IEnumerable<HandoverRequest> stage) => _stages.Enqueue(stage.GetEnumerator());
 
-    /// <summary>Calls back when the present stages are confirmed, so that further ones can depend on their replies.</summary>
+    /// <summary>Calls back when the present stages are confirmed, so that further stages can depend on their replies.</summary>
     public void AddLater(Action addStages)
     {
         Add(Call());
@@ -74,7 +74,7 @@ internal sealed class Transfer(
     /// <summary>Sets the request that follows all stages, including those that a reply adds.</summary>
     public void AddLast(HandoverRequest request) => _last = request;
 
-    /// <summary>Omits the active members that an earlier request has named. Its leaves are repeated, because it could not say how old they are.</summary>
+    /// <summary>Adds a stage of records, without the active members that an earlier request has named. Leaves are repeated, now with their ages.</summary>
     public void AddRecords(
         IEnumerable<MemberRecord<NodeIdentity>> records,
         HandoverRequest asked,
@@ -98,7 +98,7 @@ internal sealed class Transfer(
                 .Select(some => new HandoverRequest(HandoverKind.Store) { Broadcasts = some })
         );
 
-    /// <summary>The newest items go first, because other members are least likely to have them. Those for datagrams precede those for a stream.</summary>
+    /// <summary>Sorts items for sending: those that fit a datagram first, and then by newest, because peers are least likely to have those.</summary>
     public IEnumerable<SharedItem<NodeIdentity>> InOrder(IEnumerable<SharedItem<NodeIdentity>> items)
     {
         var room = DatagramRoom;
@@ -133,7 +133,7 @@ internal sealed class Transfer(
         );
     }
 
-    /// <summary>Returns whether the reply answers one of its requests. A barrier is none of them.</summary>
+    /// <summary>Handles a reply, and returns whether the reply confirms a request of this transfer. A barrier does not count as a request.</summary>
     public bool TryAccept(HandoverReply reply)
     {
         if (reply.Sender != peer)
@@ -212,7 +212,7 @@ internal sealed class Transfer(
         WatchStream();
     }
 
-    /// <summary>Divides things among packets. A thing that exceeds the room gets a packet of its own, which then takes a stream.</summary>
+    /// <summary>Divides elements among packets. An element that exceeds the room gets a packet of its own, which is then sent over a stream.</summary>
     private static IEnumerable<T[]> Pack<T>(
         IEnumerable<T> things,
         Func<T, int> sizeOf,
@@ -306,7 +306,7 @@ internal sealed class Transfer(
         _barrierAt = clock.After(StreamTimeout);
     }
 
-    /// <summary>Short items stay in datagrams where TCP is blocked.</summary>
+    /// <summary>Returns the bytes that a packet may hold. Until a stream has proven to work, that is a datagram's room, as TCP may be blocked.</summary>
     private int ChooseRoom(int index, int streamRoom)
     {
         _wantsStream |= index >= MaxDatagrams && member.Options.Streams;
@@ -321,7 +321,7 @@ internal sealed class Transfer(
 
         public int Sends { get; set; }
 
-        /// <summary>When to send it; null while it is on a stream.</summary>
+        /// <summary>When to send the request; null while the request is on a stream.</summary>
         public HandoverTime? DueAt { get; set; } = default(HandoverTime);
 
         public bool IsOnStream => DueAt is null;
@@ -329,6 +329,6 @@ internal sealed class Transfer(
         public UdpFallback? Fallback { get; set; }
     }
 
-    /// <param name="Preceding">The requests that were on the stream before its first copy.</param>
+    /// <param name="Preceding">The requests that were on the stream before the barrier was first sent.</param>
     private sealed record Barrier(uint Number, List<Pending> Preceding);
 }

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>R17.8: sends the items of a request in datagrams, because its stream is silent. Long items go as <see cref="ItemPieces"/>.</summary>
+/// <summary>R17.8: sends the items of a request in datagrams, because the request's stream is silent. Long items go as <see cref="ItemPieces"/>.</summary>
 internal sealed class UdpFallback
 {
     private readonly Transfer _requests;
