@@ -1,14 +1,16 @@
 namespace Swim.Host;
 
-/// <summary>Tells the extensions of a member when its view has changed. It looks once after each call of the member that may have changed it.</summary>
-/// <param name="post">Has the messenger do something later. Changes take that way, so that the messenger knows them before any extension.</param>
+/// <summary>
+/// Notifies the extensions of a member when the member's view has changed. The view is compared once after each call that may have changed it.
+/// </summary>
+/// <param name="post">Queues work for the messenger. Changes go through that queue, so that the messenger learns of them before any extension does.</param>
 internal sealed class ExtensionFeed(Action<Action<Messenger>> post) : Feature
 {
     private readonly HashSet<NodeIdentity> _changed = [];
     private volatile Target? _target;
     private MemberView _told = MemberView.NotStarted;
 
-    /// <summary>Any thread may call it.</summary>
+    /// <summary>Starts notifying these extensions. Any thread may call it.</summary>
     public void Begin(AttachedExtensions extensions, Func<MemberView> read) =>
         _target = new Target(extensions, read);
 

@@ -1,8 +1,11 @@
 namespace Swim.Host;
 
-/// <summary>Gives a context a cluster that the application has implemented, such as a fake in a test. It has no channels.</summary>
+/// <summary>
+/// Adapts a cluster that the application has implemented, such as a fake in a test, to a <see cref="MemberContext"/>. Such a cluster has no channels for
+/// messages.
+/// </summary>
 /// <param name="cluster">The cluster, which has started.</param>
-/// <param name="ended">Is called when its events end.</param>
+/// <param name="ended">Is called when the cluster's stream of events ends.</param>
 internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IContextMember
 {
     private volatile bool _hasJoined;

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The member behind a <see cref="MemberContext"/>: a hosted one, or a cluster that the application has implemented.</summary>
+/// <summary>The member behind a <see cref="MemberContext"/>: a hosted member, or a cluster that the application has implemented.</summary>
 internal interface IContextMember
 {
     /// <inheritdoc cref="IMemberContext.Options"/>
@@ -9,10 +9,10 @@ internal interface IContextMember
     /// <inheritdoc cref="IMemberContext.LastAnsweredProbe"/>
     DateTimeOffset? LastAnsweredProbe { get; }
 
-    /// <summary>Any thread may call it.</summary>
+    /// <summary>Returns the member's current view of itself and of the cluster. Any thread may call it.</summary>
     MemberView ReadView();
 
-    /// <summary>Tells the extensions of all that happens from now on.</summary>
+    /// <summary>Notifies the extensions of all changes from now on.</summary>
     void Feed(AttachedExtensions extensions);
 
     /// <inheritdoc cref="IMemberContext.CheckPortOf"/>
@@ -27,6 +27,6 @@ internal interface IContextMember
     /// <inheritdoc cref="IMemberContext.PublishEventAsync"/>
     Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload);
 
-    /// <summary>Changes what the member says of itself, if it can.</summary>
+    /// <summary>Changes the member's own metadata. Does nothing for a cluster that the application has implemented.</summary>
     void EditMetadata(Action<OwnMetadata> edit);
 }

@@ -15,7 +15,7 @@ public interface ISwimControl
     /// <see cref="ISwimCluster.UpdateTagsAsync"/> replaces its tags.
     /// </summary>
     /// <param name="added">The tags to add or to change.</param>
-    /// <param name="deleted">The keys of the tags to delete. They need not exist.</param>
+    /// <param name="deleted">The keys of the tags to delete. The tags need not exist.</param>
     /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
     /// <returns>All tags after the change.</returns>
     /// <exception cref="ArgumentException">The tags are out of bounds, or a key is both set and deleted. Nothing has changed.</exception>
@@ -32,9 +32,9 @@ public interface ISwimControl
     );
 
     /// <summary>
-    /// Makes this member join the clusters of some seeds. If it is in a cluster already, the clusters merge. The seeds are not kept for later.
+    /// Makes this member join the clusters of the given seeds. If this member is in a cluster already, the clusters merge. The seeds are not kept for later.
     /// </summary>
-    /// <param name="seeds">From 1 to 64 seeds. Of a name, up to 16 addresses are asked.</param>
+    /// <param name="seeds">From 1 to 64 seeds. For a host name, up to 16 addresses are asked.</param>
     /// <param name="timeout">How long to wait for seeds that do not answer, at most one day; null for 5 seconds.</param>
     /// <param name="cancellationToken">Cancels the wait. The seeds are still asked until the timeout.</param>
     /// <returns>One result for each seed, in their order. A seed that does not answer causes no exception.</returns>
@@ -62,9 +62,9 @@ public interface ISwimControl
     /// Cancels the removal only until the member has accepted it. If the removal already waits for the cluster's
     /// state, a cancellation applies it at once, together with the waiting writes of all other callers.
     /// </param>
-    /// <returns>The identity of the member. It is no error if that has left, or was removed before.</returns>
+    /// <returns>The identity of the removed member. It is no error if that member has left, or was removed before.</returns>
     /// <exception cref="ArgumentException">No member has that name or address, or several that are Down have the name.</exception>
-    /// <exception cref="InvalidOperationException">The member is this one, or is not Down.</exception>
+    /// <exception cref="InvalidOperationException">The named member is the local member, or is not Down.</exception>
     /// <exception cref="NotSupportedException">The cluster speaks the protocol of foca, which has no shared state.</exception>
     /// <exception cref="SwimException">This member has left, or its table of states is full.</exception>
     Task<NodeIdentity> RemoveMemberAsync(string member, CancellationToken cancellationToken = default);

@@ -2,12 +2,14 @@ using System.Net;
 
 namespace Swim.Host;
 
-/// <summary>The production checks that follow from the options of a node. Features report their own to the same board.</summary>
+/// <summary>
+/// Runs the production checks that depend only on the options of a node. Other parts report their checks to the same <see cref="CheckBoard"/>.
+/// </summary>
 internal static class MemberChecks
 {
     /// <param name="options">The options of the node.</param>
-    /// <param name="local">The endpoint at which it listens.</param>
-    /// <param name="board">Gets the findings.</param>
+    /// <param name="local">The endpoint at which the node listens.</param>
+    /// <param name="board">Receives the checks that fail.</param>
     public static void Run(SwimNodeOptions options, IPEndPoint local, CheckBoard board)
     {
         var isReachable =

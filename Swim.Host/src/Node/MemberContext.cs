@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
-/// <summary>What a member's messenger and extensions need, and what is known before the member starts.</summary>
+/// <summary>The settings that a member's messenger and extensions need, all of which are known before the member starts.</summary>
 internal sealed record MemberSetup(
     MessagingOptions Messaging,
     TimeProvider Clock,
@@ -30,8 +30,8 @@ internal sealed record MemberSetup(
 }
 
 /// <summary>
-/// The messenger and the extensions of one member, and the order in which they start. A service makes it before its node. The owner
-/// attaches its member and calls <see cref="Start"/>, and a <see cref="MemberStop"/> ends them.
+/// Holds the messenger and the extensions of one member, and starts them in order. A service creates the context before its node. The owner attaches the member
+/// and calls <see cref="Start"/>, and a <see cref="MemberStop"/> ends the messenger and the extensions.
 /// </summary>
 internal sealed class MemberContext : IMemberContext, IServiceContext
 {
@@ -77,7 +77,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
     public HostStart HostStart { get; }
 
-    /// <summary>The public side of the member; null until it has started, and in the virtual cluster.</summary>
+    /// <summary>The public API of the member; null until the member has started, and in the virtual cluster.</summary>
     public ISwimCluster? Cluster { get; private set; }
 
     public bool IsTestHost => TestHost is not null;
@@ -116,7 +116,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
 
     private StopTimes StopTimes => new(Options?.LeaveTimeout ?? SwimNodeOptions.DefaultLeaveTimeout);
 
-    /// <summary>The context of a cluster that the application has implemented, and that has started.</summary>
+    /// <summary>Creates and starts the context of a running cluster that the application has implemented.</summary>
     public static MemberContext OfForeign(ISwimCluster cluster)
     {
         var options = new SwimNodeOptions { BindEndPoint = new(IPAddress.Any, 0) };
@@ -126,7 +126,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         return context;
     }
 
-    /// <summary>Gives it its member, before that takes its first step. Returns the way to stop that member.</summary>
+    /// <summary>Attaches the member, before the member's first step. Returns the object that stops the member.</summary>
     /// <param name="close">Ends the member's loop, and frees all that it holds.</param>
     public MemberStop Attach(OwnMember member, Dialer dial, Func<CancellationToken, Task> close)
     {
@@ -136,8 +136,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         return new MemberStop(this, member, _scheduler, close);
     }
 
-    /// <summary>Shows the member to its extensions.</summary>
-    /// <param name="cluster">Its public side.</param>
+    /// <summary>Makes the attached member available to the extensions, and completes <see cref="Started"/>.</summary>
+    /// <param name="cluster">The public API of the member.</param>
     public void Start(ISwimCluster? cluster)
     {
         lock (_lock)
@@ -174,7 +174,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         HostStart.End();
         _started.TrySetException(new ObjectDisposedException(nameof(ISwimCluster)));
 
-        // It is read, so that it is no unobserved exception when no caller waits for it.
+        // The exception is read, so that it does not count as unobserved when no caller awaits the task.
         _ = _started.Task.Exception;
         _extensions.All.ForEach(driver => driver.Stop());
     }
@@ -294,7 +294,9 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
                 new ObjectDisposedException(nameof(ISwimCluster), "The member does not run.")
             );
 
-    /// <summary>A member that fails to start, stops or has lost its loop ends these tasks too, which is no failure of theirs.</summary>
+    /// <summary>
+    /// Records and logs the failure of a background task, unless the cause is that the member has not started, has stopped or has lost its loop.
+    /// </summary>
     private void NoteFailure(string part, Exception exception)
     {
         var isKnown = Array.Exists(Failures.All, failure => failure.Value == exception);
@@ -306,7 +308,9 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         }
     }
 
-    /// <summary>A member without extensions is not followed at all.</summary>
+    /// <summary>
+    /// Tells an extension of the current members. The first call subscribes to the member's changes, so a member without extensions is not watched.
+    /// </summary>
     private void Introduce(IExtensionDriver driver)
     {
         if (!_isFed)

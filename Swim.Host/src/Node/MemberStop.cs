@@ -1,15 +1,15 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The order in which a member stops, leaves and rejoins. A node, a service and the virtual cluster all do that here, and
-/// <see cref="StopTimes"/> names the limit of each wait. A host stops in three parts:
+/// Runs the steps of a member's stop, leave and rejoin in order. A node, a service and the virtual cluster all use this class, and <see cref="StopTimes"/> has
+/// the timeout of each wait. A host stops in three parts:
 /// <list type="number">
 /// <item><see cref="BeginAsync"/>, before its other services stop: the extensions finish, and the member leaves.</item>
-/// <item>The application finishes its requests. The handover runs beside them, and also takes what they write (R17.8).</item>
+/// <item>The application finishes its requests. The handover runs meanwhile, and includes what the requests write (R17.8).</item>
 /// <item><see cref="EndAsync"/>: the extensions and the messenger end, another member confirms the rest, and the sockets close.</item>
 /// </list>
-/// A host that is disposed without a stop has only the third part, and a node without a host has only <see cref="DisposeAsync"/>. The waits use the
-/// scheduler's clock, because a test may have stopped the member's own.
+/// A host that is disposed without a stop has only the third part, and a node without a host has only <see cref="DisposeAsync"/>. The waits use the scheduler's
+/// clock, because a test may have stopped the member's clock. A round is one attempt to hand the member's data over to a member that stays.
 /// </summary>
 /// <param name="close">Ends the loop, and frees all that the member holds.</param>
 internal sealed class MemberStop(
@@ -21,7 +21,7 @@ internal sealed class MemberStop(
 {
     private int _disposals;
 
-    /// <summary>Whether its disposal has begun.</summary>
+    /// <summary>Whether the member's disposal has begun.</summary>
     public bool IsDisposed => _disposals != 0;
 
     private HostedMember Member => member.Parts.Member;
@@ -50,7 +50,7 @@ internal sealed class MemberStop(
         }
     }
 
-    /// <summary>The extensions finish once more, because the last requests may have made new work.</summary>
+    /// <summary>Runs the last part of a host's stop. The extensions finish once more, because the last requests may have created new work.</summary>
     /// <param name="shutdown">Is cancelled shortly before the host's time is up, and then ends a handover that still advances.</param>
     public async Task EndAsync(IStoppingHost host, CancellationToken shutdown)
     {
@@ -64,8 +64,10 @@ internal sealed class MemberStop(
         await host.EndHandlersAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Leaves, unless the member has left or is to look like a crash, and ends it. Only the first call does something.</summary>
-    /// <param name="shutdown">Ends a handover that still advances when the time of a disposal is up.</param>
+    /// <summary>
+    /// Leaves the cluster, unless the member has left or is to look like a crash, and then ends the member. Only the first call has an effect.
+    /// </summary>
+    /// <param name="shutdown">Ends a handover that is still making progress after the disposal's timeout.</param>
     public async Task DisposeAsync(CancellationToken shutdown)
     {
         if (Interlocked.Exchange(ref _disposals, 1) != 0)
@@ -107,7 +109,10 @@ internal sealed class MemberStop(
         await close(limit.Token).ConfigureAwait(false);
     }
 
-    /// <summary>Ends a member as a crash of its process would. The messenger closes first, because an extension that stops may release what it holds.</summary>
+    /// <summary>
+    /// Ends a member as a crash of its process would. The messenger closes first, because a stopping extension could otherwise tell peers that it releases what
+    /// it holds.
+    /// </summary>
     public Task CrashAsync(CancellationToken cancellationToken)
     {
         if (Interlocked.Exchange(ref _disposals, 1) != 0)
@@ -130,7 +135,7 @@ internal sealed class MemberStop(
     /// <summary>Begins the leave of a member that keeps running. The loop calls it.</summary>
     public void Leave() => Handover.Begin(isStopping: false);
 
-    /// <summary>Waits for the leave that <see cref="Leave"/> has begun. The token ends only the wait for its confirmation.</summary>
+    /// <summary>Waits for the leave that <see cref="Leave"/> has begun. The token cancels only the wait for the confirmation, and not the leave.</summary>
     public async Task AwaitHandoverAsync(CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(Times.Disposal, scheduler.Clock);
@@ -146,8 +151,8 @@ internal sealed class MemberStop(
     }
 
     /// <summary>
-    /// R6.3: takes part again. The loop calls it. Calls take effect in their order, so a leave that a handover still delays is announced first.
-    /// That handover ends, because the member keeps its items.
+    /// R6.3: rejoins the cluster. The loop calls it. Calls take effect in their order, so a leave that a handover still delays is announced first. That
+    /// handover ends, because the member keeps its items.
     /// </summary>
     public void Rejoin()
     {
@@ -166,7 +171,7 @@ internal sealed class MemberStop(
         }
         else if (!Member.Snapshot.HasLeft)
         {
-            // A member of an earlier release is still receiving the data, and would refuse it after the leave.
+            // A member of an earlier release is still receiving the data, and would refuse the data after the leave.
             await AwaitRoundAsync(Handover.WhenLeft, steps, limit.Token, shutdown).ConfigureAwait(false);
             limit.Ensure(Times.Disposal);
             await TryAnnounceAsync(Handover.Hurry, limit.Token).ConfigureAwait(false);
@@ -185,7 +190,9 @@ internal sealed class MemberStop(
         context.Stop();
     }
 
-    /// <summary>Returns false if the loop does not answer. The leave may still wait for a transfer to a member of an earlier release.</summary>
+    /// <summary>
+    /// Begins the leave, and returns false if the loop does not answer. On return, a transfer to a member of an earlier release may still delay the leave.
+    /// </summary>
     private async Task<bool> LeaveAsync(CancellationToken limit)
     {
         if (!Member.Life.Now.HasJoined && context.Messenger.Used.IsCompleted)
@@ -200,8 +207,8 @@ internal sealed class MemberStop(
     }
 
     /// <summary>
-    /// R20.8: the members that this one has met may know it as a publisher. It must know their subscriptions to say farewell, because they would
-    /// otherwise take its end for a crash.
+    /// R20.8: begins the leave unless the member is fetching, and calls back once the member has joined or no longer fetches. Peers may already know this
+    /// member as a publisher. It must learn their subscriptions to say farewell, because the peers would otherwise mistake its end for a crash.
     /// </summary>
     private void LeaveUnlessJoining(Action done)
     {
@@ -214,10 +221,11 @@ internal sealed class MemberStop(
     }
 
     /// <summary>
-    /// A round ends by itself once it makes no progress. So after the usual time this keeps waiting for as long as the loop takes steps of a round,
-    /// because a handler of the user may hang in the loop. A pause of the whole process can hide the steps of one wait, but not of two.
+    /// Waits until <paramref name="when"/> calls back, and returns whether it did. A round ends by itself once it makes no progress, so the wait continues
+    /// after <paramref name="usual"/> is cancelled, but only while the loop runs steps of a round, because a user's handler may hang in the loop. Two intervals
+    /// without a step end the wait, because a pause of the whole process can hide the steps of one interval.
     /// </summary>
-    /// <param name="steps">The count of the steps at the beginning of the usual time.</param>
+    /// <param name="steps">The count of the handover's steps when the timeout of <paramref name="usual"/> began.</param>
     private async Task<bool> AwaitRoundAsync(
         Action<Action> when,
         int steps,
@@ -270,7 +278,7 @@ internal sealed class MemberStop(
         return reached.IsCompleted;
     }
 
-    /// <summary>Has the loop call back. A loop that has ended by itself answers nothing.</summary>
+    /// <summary>Posts <paramref name="when"/> to the loop, and returns a task that completes when it calls back, or at once if the loop has ended.</summary>
     private Task WatchAsync(Action<Action> when)
     {
         if (Member.IsStopped)

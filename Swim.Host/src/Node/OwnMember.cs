@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
-/// <summary>Gives a context a hosted member, whether a node runs it or the virtual cluster.</summary>
-/// <param name="post">Has the member's loop do something.</param>
-/// <param name="queue">Completes the tasks of requests, which only extensions follow. Their code must not run in the loop.</param>
+/// <summary>Adapts a hosted member to a <see cref="MemberContext"/>, whether a node or the virtual cluster runs the member.</summary>
+/// <param name="post">Queues an action for the member's loop.</param>
+/// <param name="queue">Completes the tasks of requests. Extensions await those tasks, and the code of extensions must not run in the loop.</param>
 internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueue queue) : IContextMember
 {
     public AssembledMember Parts => parts;

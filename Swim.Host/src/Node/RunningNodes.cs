@@ -4,8 +4,8 @@ using System.Net;
 namespace Swim.Host;
 
 /// <summary>
-/// The nodes that run in this process. A program may give a feature its own <see cref="ISwimCluster"/> around a member. The feature still
-/// needs that member's channels for its guarantee, and finds it here by its identity.
+/// The nodes that run in this process. A program may give a feature its own <see cref="ISwimCluster"/> that wraps a member. The feature still needs that
+/// member's channels for its guarantee, and finds the member here by its identity.
 /// </summary>
 internal static class RunningNodes
 {

@@ -3,15 +3,17 @@ using System.Runtime.CompilerServices;
 namespace Swim.Host;
 
 /// <summary>
-/// One reader of some keys of the shared state. It remembers which version of each key it has reported. So when it starts or has fallen behind, it
-/// needs no queue: it compares those versions with the current state.
+/// Watches one key or prefix of the shared state for one reader. The watch remembers which version of each key it has reported. So a reader that starts or has
+/// fallen behind needs no queue: the watch compares those versions with the current state.
 /// </summary>
 internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<NodeIdentity>> readSnapshot)
 {
-    /// <summary>So many changes wait for one reader.</summary>
+    /// <summary>Limits the changes that are queued for one reader.</summary>
     public const int Capacity = 32;
 
-    /// <summary>A reader that has lost changes of more keys searches the whole state, so that a stalled reader takes bounded memory.</summary>
+    /// <summary>
+    /// Limits the remembered keys whose changes were lost, so that a stalled reader uses bounded memory. Beyond the limit, the whole state is compared.
+    /// </summary>
     public const int MaxLostKeys = 1024;
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
@@ -28,7 +30,7 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     public static bool IsReserved(string key) =>
         key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal);
 
-    /// <summary>Checks the key or the prefix, and returns what makes a watch for each enumeration.</summary>
+    /// <summary>Validates the key or the prefix, and returns a factory that creates a watch for each enumeration.</summary>
     public static Func<StateWatch> Of(ISwimCluster cluster, string text, bool isPrefix)
     {
         if (!isPrefix || text != "")
@@ -39,7 +41,7 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
         return () => new StateWatch(text, isPrefix, () => cluster.Snapshot);
     }
 
-    /// <param name="changes">Gets each state that is new at the member, after the snapshot has it.</param>
+    /// <param name="changes">The feed of the states that are new at the member. A state appears there after the snapshot has it.</param>
     public static async IAsyncEnumerable<SwimSharedValue> ReadAsync(
         Func<StateWatch> create,
         Feed<SharedItem<NodeIdentity>> changes,
@@ -67,7 +69,7 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
         }
     }
 
-    /// <summary>Serves an application's own implementation of a cluster, which tells of no changes.</summary>
+    /// <summary>Yields the changes by polling, for an application's own implementation of a cluster, which reports no changes.</summary>
     public static async IAsyncEnumerable<SwimSharedValue> PollAsync(
         Func<StateWatch> create,
         [EnumeratorCancellation] CancellationToken stop
@@ -88,15 +90,15 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     public Feed<SharedItem<NodeIdentity>>.Reader Subscribe(Feed<SharedItem<NodeIdentity>> changes) =>
         changes.Add(text, isPrefix, NoteLost);
 
-    /// <summary>Returns all that the reader has missed, which at first are the current values.</summary>
+    /// <summary>Returns all changes that the reader has missed. The first call returns the current values.</summary>
     public IEnumerable<SwimSharedValue> CatchUp(Feed<SharedItem<NodeIdentity>>.Reader reader)
     {
-        // No change is queued meanwhile, so the state has all skipped changes, and none that follows is older than the state.
+        // No change is queued during this call, so the state includes all skipped changes, and no later change is older than the state.
         var (lost, data) = reader.SkipAll(() => (DrainLostKeys(), Data));
         return Compare(data, lost);
     }
 
-    /// <summary>Returns what the next change means for the reader. The previous result must have been read to its end.</summary>
+    /// <summary>Dequeues the next change, and returns the values to report. The previous result must have been read to its end.</summary>
     public IEnumerable<SwimSharedValue> ReadNext(Feed<SharedItem<NodeIdentity>>.Reader reader)
     {
         var (next, missed) = reader.Take(skipsAllAfterLoss: true);
@@ -119,7 +121,7 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
         return lost;
     }
 
-    /// <param name="lost">The only keys that may differ; null if any may.</param>
+    /// <param name="lost">The only keys that may differ; null if any key may differ.</param>
     private IEnumerable<SwimSharedValue> Compare(SharedData<NodeIdentity> data, IEnumerable<string>? lost)
     {
         // The state forgets a removal after a while, so a reported key may be missing there.
@@ -137,7 +139,10 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
                 .Where(key => key.StartsWith(text, StringComparison.Ordinal) && !IsReserved(key))
             : [text];
 
-    /// <summary>Returns nothing if the reader knows this already. The stages of a lifetime change the owner of a value, but not its generation.</summary>
+    /// <summary>
+    /// Returns the change to report for a key, or nothing if the reader already knows it. Only the generation of the value's owner is compared, because the
+    /// stages of a lifetime change the rest of the owner.
+    /// </summary>
     private SwimSharedValue[] Report(string key, SharedItem<NodeIdentity>? state)
     {
         if (state is null || StateMark.IsRemoval(state))

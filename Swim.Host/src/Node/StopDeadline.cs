@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The time that the steps of a disposal share. The steps after a long handover still get a part of it.</summary>
+/// <summary>The deadline that the steps of a disposal share. It can be extended, so that the steps after a long handover still have time.</summary>
 internal sealed class StopDeadline(TimeProvider clock, TimeSpan time) : IDisposable
 {
     private long _setAt = clock.GetTimestamp();
@@ -10,7 +10,7 @@ internal sealed class StopDeadline(TimeProvider clock, TimeSpan time) : IDisposa
     /// <summary>Is cancelled when the time is up.</summary>
     public CancellationToken Token => _source.Token;
 
-    /// <summary>Makes sure that so much time remains. The token may be another one afterwards.</summary>
+    /// <summary>Extends the deadline so that at least the given time remains. An extension replaces <see cref="Token"/>.</summary>
     public void Ensure(TimeSpan least)
     {
         if (_time - clock.GetElapsedTime(_setAt) < least)

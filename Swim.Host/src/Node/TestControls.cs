@@ -2,14 +2,16 @@ using System.Net;
 
 namespace Swim.Host;
 
-/// <summary>What a test does to a node: it cuts the node off or splits its network, waits until the node has nothing to do, and crashes it.</summary>
+/// <summary>Lets a test control a node: cut the node off or split its network, wait until the node is idle, and crash it.</summary>
 internal sealed class TestControls
 {
     private readonly NodeLoop _loop;
     private readonly MessengerDriver _messenger;
     private readonly TestNetwork _network;
 
-    /// <summary>That of a test host comes before the node starts, because a split applies to its first packet too.</summary>
+    /// <summary>
+    /// Puts a test network between the node and its sockets. A test host does so before the node starts, because a split applies to the first packet too.
+    /// </summary>
     /// <param name="host">Null for a node outside of a test cluster.</param>
     public TestControls(NodeLoop loop, MessengerDriver messenger, ITestHost? host)
     {
@@ -31,7 +33,9 @@ internal sealed class TestControls
         }
     }
 
-    /// <summary>Whether its threads sleep, and no socket has anything for them. It asks in the order in which a packet passes through them.</summary>
+    /// <summary>
+    /// Whether the node's threads sleep, and no socket has data for them. The parts are checked in the order in which a packet passes through them.
+    /// </summary>
     public bool IsIdle =>
         !_loop.Packets.HasUnqueued
         && _loop.Packets.QueueLength == 0
@@ -39,14 +43,19 @@ internal sealed class TestControls
         && _loop.Sockets.IsIdle()
         && _loop.IsAsleep;
 
-    /// <summary>The time until its next timer of membership, if it <see cref="IsIdle"/>.</summary>
+    /// <summary>The time until the node's next timer of membership, if the node <see cref="IsIdle"/>.</summary>
     public TimeSpan SleepTime => _loop.SleepTime;
 
-    /// <summary>Whether that member cannot answer it, because of a fault of the test or because that member has ended.</summary>
+    /// <summary>
+    /// Returns whether the other member cannot answer this node, because of a fault that the test has injected or because that member has ended.
+    /// </summary>
     public bool GetsNoAnswerFrom(IPEndPoint other) =>
         !_network.Reaches(other) || _network.Traffic.HasEnded(other);
 
-    /// <summary>Closes the connections to the members that it no longer reaches, as their timeouts would. That is no sign of an end, because no port is reported as closed.</summary>
+    /// <summary>
+    /// Closes the connections to the members that the node no longer reaches, as their timeouts would. This does not look like a crash, because no port is
+    /// reported as closed.
+    /// </summary>
     public void CloseCutConnections()
     {
         _loop.Streams?.CloseCutConnections();
@@ -56,6 +65,6 @@ internal sealed class TestControls
         );
     }
 
-    /// <summary>Closes its ports. That is the first step of a crash, because the others ask for them as soon as a connection closes.</summary>
+    /// <summary>Closes the node's ports. That is the first step of a crash, because peers check the ports as soon as a connection closes.</summary>
     public void ClosePorts() => _loop.Dispose();
 }
