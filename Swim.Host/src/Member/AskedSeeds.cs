@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>What a member knows of its seeds.</summary>
-/// <param name="Addresses">The seeds that it has asked, or will ask next.</param>
-/// <param name="AreComplete">Whether no lookup is still to come or under way.</param>
+/// <param name="Addresses">The seeds that the member has asked, or will ask next.</param>
+/// <param name="AreComplete">Whether all lookups of seeds have ended.</param>
 internal readonly record struct AskedSeeds(IReadOnlyList<NodeIdentity> Addresses, bool AreComplete)
 {
     public static AskedSeeds None => new([], AreComplete: true);

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R14.12: checks the port of a member after a probe of it has failed, and tells the instance if no process runs there. Only the prober asks,
-/// so the machine gets about one check in each probe period, however large the cluster is.
+/// R14.12: checks the port of a member after a probe of that member has failed, and tells the instance if no process runs there. Only the prober checks, so the
+/// machine gets about one check in each probe period, however large the cluster is.
 /// </summary>
 internal sealed class CrashWatch(HostedMember member) : Feature
 {

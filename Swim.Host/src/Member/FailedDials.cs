@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R16.9: the attempts to connect to one member that have failed in a row. Each failure doubles the pause before the next attempt, up to a
-/// second. The streams of membership and the channels of messages both follow this rule.
+/// R16.9: counts the consecutive failed attempts to connect to one member. Each failure doubles the backoff before the next attempt, up to a second. The
+/// streams of membership and the channels of messages both follow this rule.
 /// </summary>
 internal sealed class FailedDials
 {

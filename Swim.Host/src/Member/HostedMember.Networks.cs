@@ -7,7 +7,7 @@ internal sealed partial class HostedMember : IPacketScreen<NodeIdentity>
 
     bool IPacketScreen<NodeIdentity>.AdmitsInHeader(NodeIdentity member)
     {
-        // The packet is counted with all others that the instance refuses.
+        // The packet is not counted here, because it is counted with all other packets that the instance refuses.
         var isAllowed = Networks.Allows(member);
 
         if (!isAllowed)
@@ -21,7 +21,7 @@ internal sealed partial class HostedMember : IPacketScreen<NodeIdentity>
     bool IPacketScreen<NodeIdentity>.AdmitsRecord(NodeIdentity member) =>
         Admits(member, OutsiderRole.Advertised);
 
-    /// <summary>Whether an address is allowed. One that is not is counted and reported.</summary>
+    /// <summary>Returns whether an address is allowed. A refused address is counted and reported.</summary>
     private bool Admits(NodeIdentity address, OutsiderRole role)
     {
         if (Networks.Allows(address))

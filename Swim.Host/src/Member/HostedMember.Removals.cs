@@ -3,10 +3,10 @@ namespace Swim.Host;
 /// <content>The members that an operator has removed (R23.2).</content>
 internal sealed partial class HostedMember
 {
-    // Each has a Down record, so the table of members bounds them.
+    // Each removed member has a Down record, so the table of members bounds this set.
     private readonly HashSet<NodeIdentity> _removed = [];
 
-    /// <summary>Tells all features that a removal holds, unless they know that already.</summary>
+    /// <summary>Tells all features (the parts of the member) that an operator has removed a member, unless they were told already.</summary>
     public void BeginRemoval(MemberRecord<NodeIdentity> record)
     {
         if (_removed.Add(record.Identity))
@@ -15,12 +15,12 @@ internal sealed partial class HostedMember
         }
     }
 
-    /// <summary>Returns whether a removal of that member held until now.</summary>
+    /// <summary>Ends the removal of a member, and returns whether the member counted as removed until now.</summary>
     public bool EndRemoval(NodeIdentity identity) => _removed.Remove(identity);
 
     /// <summary>
-    /// Whether a packet asks a removed member if it is back. The core knows nothing of removals, so its Announces are dropped here. One
-    /// to a seed names no generation, and passes.
+    /// Returns whether a packet is an Announce to a removed member. Such packets are dropped here, because the core knows nothing of removals. An Announce to a
+    /// seed names no generation, and so is still sent.
     /// </summary>
     private bool AsksRemovedMember(NodeIdentity destination, ReadOnlySpan<byte> packet) =>
         _removed.Count > 0 && _removed.Contains(destination) && SigningCodec.AnnounceIn(packet) is not null;

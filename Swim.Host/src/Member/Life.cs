@@ -3,31 +3,31 @@ namespace Swim.Host;
 /// <summary>The stages of a member's life. <see cref="Life.Become"/> has the legal transitions.</summary>
 internal enum LifeStage
 {
-    /// <summary>It tries its seeds, and does not know yet whether there is a cluster.</summary>
+    /// <summary>The member tries its seeds, and does not know yet whether there is a cluster.</summary>
     Seeking,
 
-    /// <summary>It has found no cluster, and acts alone. It may still meet one.</summary>
+    /// <summary>The member has found no cluster, and acts alone. It may still meet a cluster.</summary>
     Alone,
 
-    /// <summary>It knows a cluster, and may still lack the items of that cluster (R17.7).</summary>
+    /// <summary>The member knows a cluster, and may still lack the items of that cluster (R17.7).</summary>
     Fetching,
 
-    /// <summary>It has met another member, and waits for no items.</summary>
+    /// <summary>The member has met another member, and waits for no items.</summary>
     Ready,
 
-    /// <summary>The cluster has declared it Down for good (R4.4).</summary>
+    /// <summary>The cluster has declared the member Down for good (R4.4).</summary>
     Down,
 
-    /// <summary>It has announced its leave (R6.1).</summary>
+    /// <summary>The member has announced its leave (R6.1).</summary>
     Left,
 
-    /// <summary>Its loop has ended.</summary>
+    /// <summary>The member's loop has ended.</summary>
     Stopped,
 }
 
 /// <summary>
-/// Where a member stands in its life. <see cref="MemberLife"/> owns the current value, and all that is said about the member's start and stop is
-/// a mapping of it. The flags are not stages, because each can change while the stage stays.
+/// A member's stage between start and stop, with some flags. <see cref="MemberLife"/> owns the current value, and every report of the member's start and stop
+/// is derived from that value. The flags are not stages, because each flag can change while the stage stays.
 /// </summary>
 internal sealed record Life
 {
@@ -42,24 +42,24 @@ internal sealed record Life
     public bool HoldsWrites { get; private init; }
 
     /// <summary>
-    /// Whether the first wait of its start is over, so that its messenger and its extensions work. It stays true when the member meets a cluster
-    /// later or rejoins, because their work continues then.
+    /// Whether the initial wait of the member's start is over, so that the messenger and the extensions work. The flag stays true when the member meets a
+    /// cluster later or rejoins, because their work continues then.
     /// </summary>
     public bool HasJoined { get; private init; }
 
     /// <summary>
-    /// Whether it leaves because its application stops, and that application may still write (R17.8). This begins before the stage
+    /// Whether the member leaves because its application stops, and that application may still write (R17.8). This begins before the stage
     /// <see cref="LifeStage.Left"/> if a member of an earlier release delays the leave.
     /// </summary>
     public bool IsStopping { get; private init; }
 
     /// <summary>
-    /// R17.12: whether it can take work, unless it is defunct. A member that acts alone can once it has no seed to wait for. That stays so
-    /// whatever later instances do, because a new pod that fails must not take the running one out of service.
+    /// R17.12: whether the member can accept work, unless it is defunct. A member that acts alone can do so once it has no seed to wait for. Later instances do
+    /// not reset the flag, because a new pod that fails must not take the running pod out of service.
     /// </summary>
     public bool CanServe { get; private init; }
 
-    /// <summary>Whether it has ever known another member, or has ceased to look for one. A rejoin does not reset this.</summary>
+    /// <summary>Whether the member has ever known a peer, or has stopped looking for peers. A rejoin does not reset this flag.</summary>
     public bool HasEndedSearch { get; private init; }
 
     public Readiness Readiness =>
@@ -72,21 +72,21 @@ internal sealed record Life
             _ => Readiness.Unadmitted,
         };
 
-    /// <summary>Whether it has known no other member since its start or its rejoin.</summary>
+    /// <summary>Whether the member has known no peer since its start or its rejoin.</summary>
     public bool HasMetNobody => Stage is LifeStage.Seeking or LifeStage.Alone;
 
     public bool IsFetching => Stage == LifeStage.Fetching;
 
-    /// <summary>Whether it has joined, and waits for no shared state.</summary>
+    /// <summary>Whether the member has joined, and waits for no shared state.</summary>
     public bool HasState => HasJoined && !IsFetching;
 
     public bool IsDefunct => Stage is LifeStage.Down or LifeStage.Left;
 
-    /// <summary>Whether it has left, and its application finishes its last requests.</summary>
+    /// <summary>Whether the member has left, and its application is finishing its last requests.</summary>
     public bool IsFinishing => Stage == LifeStage.Left && IsStopping;
 
-    /// <param name="seeks">Whether it has seeds, and time to wait for them.</param>
-    /// <param name="syncs">Whether its protocol can fetch states.</param>
+    /// <param name="seeks">Whether the member has seeds, and time to wait for them.</param>
+    /// <param name="syncs">Whether the member's protocol can fetch states.</param>
     public static Life AtStart(bool seeks, bool syncs) =>
         new Life
         {
@@ -94,7 +94,7 @@ internal sealed record Life
             HoldsWrites = seeks && syncs,
         }.Settled();
 
-    /// <exception cref="InvalidOperationException">No member goes from its stage to that one.</exception>
+    /// <exception cref="InvalidOperationException">The transition from the current stage to <paramref name="next"/> is illegal.</exception>
     public Life Become(LifeStage next)
     {
         var life = (Stage, next) switch
@@ -125,16 +125,21 @@ internal sealed record Life
         return life.Settled();
     }
 
-    /// <summary>A member that has acted alone, and now lets a newcomer in, has all that there is. Any other member must fetch the items.</summary>
-    /// <param name="joins">Whether the state may be elsewhere.</param>
-    /// <param name="isNewcomer">Whether the other is no older. A member that has begun the cluster keeps serving while it syncs with such a one.</param>
+    /// <summary>
+    /// Returns the life after the member has met its first peer. A member that has acted alone and admits a newcomer is ready, because it has the whole state.
+    /// Any other member must fetch the items.
+    /// </summary>
+    /// <param name="joins">Whether other members may have state that this member lacks.</param>
+    /// <param name="isNewcomer">
+    /// Whether the peer is no older than this member. A member that has begun the cluster keeps serving while it syncs with such a peer.
+    /// </param>
     public Life Meet(bool joins, bool isNewcomer = false)
     {
         var met = Become(HoldsWrites || joins ? LifeStage.Fetching : LifeStage.Ready);
         return met with { CanServe = met.CanServe || (CanServe && isNewcomer && !HasEndedSearch) };
     }
 
-    /// <summary>Decides for a member that acts alone, and has never met another, by whether it has a seed to wait for.</summary>
+    /// <summary>Sets <see cref="CanServe"/> for a member that acts alone and has never met a peer: true unless the member waits for a seed.</summary>
     public Life ServeAlone(bool awaitsSeed = false) =>
         Stage == LifeStage.Alone && !HasEndedSearch ? this with { CanServe = !awaitsSeed } : this;
 

@@ -1,16 +1,16 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Owns the <see cref="Life"/> of a member. Only the loop changes it, and any thread may read it.
+/// Owns the <see cref="Life"/> of a member. Only the loop changes the life, and any thread may read it.
 /// <para>
-/// The core decides when the member meets another, is declared Down or has left. It publishes its snapshot before it tells the host, so a
-/// reader could see a member in the snapshot and an outdated stage. Each read therefore brings the life up to date with a snapshot.
+/// The core decides when the member meets a peer, is declared Down or has left. The core publishes its snapshot before it tells the host, so a reader could see
+/// a peer in the snapshot together with an outdated stage. Each read therefore brings the life up to date with a snapshot.
 /// </para>
 /// </summary>
-/// <param name="changed">Gets the life before and after each change.</param>
+/// <param name="changed">Is called after each change, with the old and the new life.</param>
 internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first, Action<Life, Life> changed)
 {
-    // Members that started within a second of each other are equally old, because their clocks differ.
+    // Members whose starts differ by at most this time count as equally old, because their clocks differ.
     private const ulong ClockToleranceMicroseconds = 1_000_000;
 
     private readonly List<(Func<Life, bool> Holds, Action Work)> _waiting = [];
@@ -18,7 +18,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
 
     public Life Now => Read().Life;
 
-    /// <summary>Returns the life with a snapshot that is at least as new, and so has what a join has brought.</summary>
+    /// <summary>Returns the life, and a snapshot that is at least as new and therefore contains what a join has fetched.</summary>
     public (Life Life, SwimSnapshot<NodeIdentity> Snapshot) Read()
     {
         var life = _life;
@@ -35,7 +35,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
         return (current, snapshot);
     }
 
-    /// <summary>Takes an event of the core, before any feature gets it.</summary>
+    /// <summary>Updates the life for an event of the core, before any feature (part of the member) receives the event.</summary>
     public void Follow(SwimEventKind kind)
     {
         // The snapshot does not show a first member that has left again within the same step.
@@ -52,7 +52,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
     /// <inheritdoc cref="Life.Become"/>
     public void Become(LifeStage next) => Publish(Now.Become(next));
 
-    /// <summary>Runs the writes that wait, so it must not be called in the middle of a step.</summary>
+    /// <summary>Runs the waiting writes. It must not be called in the middle of a step of the core, because writes cannot run there.</summary>
     public void ReleaseWrites() => Publish(Now.ReleaseWrites());
 
     /// <inheritdoc cref="Life.ServeAlone"/>
@@ -62,7 +62,7 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
 
     public void EndStop() => Publish(Now.EndStop());
 
-    /// <summary>Runs work that does not throw: at once if the condition holds, and otherwise in its order as soon as it does.</summary>
+    /// <summary>Runs work at once if the condition holds, and otherwise as soon as it holds, in the order of the calls. The work must not throw.</summary>
     public void When(Func<Life, bool> holds, Action work)
     {
         if (holds(Now))
@@ -79,8 +79,8 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
     public void WhenWritable(Action write) => When(life => !life.HoldsWrites, write);
 
     /// <summary>
-    /// R17.7: the state may be elsewhere, although this member has let the other in. That is so while it still seeks a cluster, and if the
-    /// other is older.
+    /// R17.7: returns the life after the member has met its first peer. Even a member that has admitted the peer may lack state: if the member is still seeking
+    /// a cluster, or if the peer is older.
     /// </summary>
     private Life Meet(Life life, SwimSnapshot<NodeIdentity> snapshot)
     {

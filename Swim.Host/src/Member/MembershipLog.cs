@@ -9,7 +9,7 @@ internal sealed class MembershipLog(HostedMember member) : Feature
 {
     private const int WaitPeriods = 2;
 
-    // By address, so it has at most one entry for each member.
+    // The entries that wait for a name. The key is the address, so there is at most one entry for each member.
     private readonly Dictionary<NodeIdentity, (SwimEvent<NodeIdentity> Event, long Until)> _waiting = [];
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)

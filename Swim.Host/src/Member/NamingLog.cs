@@ -14,7 +14,7 @@ internal sealed class NamingLog(ILogger inner) : ILogger
 
     public ILogger Inner => inner;
 
-    /// <summary>Returns the names that are known now, on any thread. Until the member exists, it is null or returns null.</summary>
+    /// <summary>Returns the names that are known now, on any thread. Until the member exists, the function is null or returns null.</summary>
     public Func<KnownNames?>? Names { get; set; }
 
     public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(logLevel);

@@ -1,23 +1,30 @@
 namespace Swim.Host;
 
-/// <summary>The states and events that this member writes: their versions (R17.6), and whether it may still write after its leave (R17.8).</summary>
+/// <summary>
+/// Writes this member's states and events: chooses their versions (R17.6), and decides whether the member may still write after its leave (R17.8).
+/// </summary>
 internal sealed class OwnWrites(HostedMember member)
 {
-    // Others would refuse a version from a clock beyond this year (R17.2), and with it all later writes of this member.
+    // The last year in which the clock is used for versions. Peers would refuse a later version (R17.2), and with it all further writes of this member.
     private const int LastPlausibleYear = 2090;
 
     private ulong Time => member.Clock.GetUtcNow().Year <= LastPlausibleYear ? member.Clock.Generation : 0;
 
-    /// <summary>Sets a key of the application. The value replaces all that were written earlier by the clock, even those that are unknown here.</summary>
-    /// <param name="mark">The mark of a lifetime (R17.4); null for none.</param>
+    /// <summary>
+    /// Sets a key of the application. The value replaces all values that were written earlier by the clock, even values that are unknown here.
+    /// </summary>
+    /// <param name="mark">The encoded lifetime of the value (R17.4); null for no lifetime.</param>
     public void SetState(string key, ReadOnlyMemory<byte> value, NodeIdentity? mark = null) =>
         Set(Time, key, value, mark ?? member.Identity, isPastLimit: false);
 
-    /// <summary>Removes a key of the application, although its state may be full (R17.10).</summary>
+    /// <summary>Removes a key of the application, even if the shared state is full (R17.10).</summary>
     public void RemoveState(string key, NodeIdentity mark) =>
         Set(Time, key, default, mark, isPastLimit: true);
 
-    /// <summary>Sets a key of a feature. The value builds on the known one, so it gets no advantage over values that are unknown here.</summary>
+    /// <summary>
+    /// Sets a key of one of Swim's features. The version follows the known version instead of the clock, so the value gets no advantage over values that are
+    /// unknown here.
+    /// </summary>
     public void UpdateState(string key, ReadOnlyMemory<byte> value) =>
         Set(time: 0, key, value, member.Identity, isPastLimit: true);
 

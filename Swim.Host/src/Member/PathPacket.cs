@@ -2,7 +2,9 @@ using Swim.Core;
 
 namespace Swim.Host;
 
-/// <summary>A packet by which the host tries one way to a member. It takes no other way, and members of every release answer it.</summary>
+/// <summary>
+/// A packet with which the host tests one transport to a member. The packet never falls back to another transport, and members of every release answer it.
+/// </summary>
 internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRuntime<NodeIdentity>
 {
     public MessageKind Kind { get; init; } = MessageKind.Ping;
@@ -10,19 +12,19 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
     /// <summary>The number of the Ping, which belongs to no probe.</summary>
     public uint Number { get; init; }
 
-    /// <summary>Without a record it is only a header, which any stranger may get (R18.4).</summary>
+    /// <summary>Whether the packet carries this member's record. Without the record it is only a header, which any stranger may get (R18.4).</summary>
     public bool HasRecord { get; init; } = true;
 
-    /// <summary>The packet repeats this member's record until it has so many bytes.</summary>
+    /// <summary>The minimum length in bytes, which the packet reaches by repeating this member's record.</summary>
     public int MinLength { get; init; }
 
-    /// <summary>The purpose of its frame; null for a datagram.</summary>
+    /// <summary>The purpose of the packet's frame on a stream; null to send a datagram.</summary>
     public StreamPurpose? Purpose { get; init; }
 
-    /// <summary>Whether its datagram comes from a new port (R16.13).</summary>
+    /// <summary>Whether the datagram is sent from a new port (R16.13).</summary>
     public bool IsNewFlow { get; init; }
 
-    /// <summary>The connection to take; null for one that the purpose chooses.</summary>
+    /// <summary>The connection to use; null to choose the connection by <see cref="Purpose"/>.</summary>
     public StreamConnection? Connection { get; init; }
 
     public void Send()
@@ -50,7 +52,7 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
         return true;
     }
 
-    // Sending takes no step, so it has no other effects.
+    // Sending runs no step of the core, so there are no timers or events to handle.
     public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) { }
 
     public void Notify(in SwimEvent<NodeIdentity> occurred) { }

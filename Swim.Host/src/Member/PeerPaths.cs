@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The ways that a packet takes for which the core has chosen a datagram.</summary>
+/// <summary>The transports that carry a packet for which the core has chosen a datagram.</summary>
 [Flags]
 internal enum Carriers
 {
@@ -9,7 +9,7 @@ internal enum Carriers
     Both = Datagram | Stream,
 }
 
-/// <summary>What the channel to a member has seen of TCP.</summary>
+/// <summary>What the message channel to a member has observed about TCP.</summary>
 internal enum TcpSign
 {
     /// <summary>A connection has opened.</summary>
@@ -23,22 +23,24 @@ internal enum TcpSign
 }
 
 /// <summary>
-/// Owns what a member knows of its paths to others: whether datagrams pass (R16.8), whether streams pass (R16.9), what a closed port proves
-/// (R16.10), and whether long packets pass (R16.11).
+/// Owns what a member knows of its paths to others: whether datagrams pass (R16.8), whether streams pass (R16.9), what a closed port proves (R16.10), and
+/// whether long packets pass (R16.11).
 /// <para>
-/// Only an answer by datagram shows that datagrams get to a member, because a port can be closed in one direction. A <i>TCP fallback</i> is a
-/// packet that usually is a datagram and has come over a stream. It puts UDP between the two members in doubt. A wrong doubt costs only copies.
+/// Only an answer by datagram shows that datagrams get to a member, because a port can be closed in one direction. A <i>TCP fallback</i> is a packet that
+/// usually is a datagram and has come over a stream. A fallback suggests that UDP between the two members is blocked. If UDP works after all, the only cost is
+/// duplicate packets.
 /// </para>
 /// </summary>
 internal sealed class PeerPaths : Feature
 {
-    // A member whose datagrams get through receives two in a probe period, and at least one in eight (R14.1).
+    // The probe periods without a datagram after which UDP seems blocked. A member usually receives two in a period, and at least one in eight (R14.1).
     private const int SilentPeriods = 8;
 
-    // Each greeting takes a connection. The members of a larger cluster learn from their probes.
+    // The largest cluster in which new peers are greeted with a Ping over a stream, because each greeting needs a connection. The members of a larger cluster
+    // learn of blocked UDP from their probes.
     private const int MaxGreetedMembers = 64;
 
-    // A feature may repeat its request when it hears of the failure, so time must pass in between.
+    // The delay before a frame that was not sent is reported as failed. A feature (part of the member) may then repeat its request at once, so time must pass.
     private static readonly TimeSpan FailureDelay = TimeSpan.FromMilliseconds(1);
 
     private readonly HostedMember _member;
@@ -67,7 +69,7 @@ internal sealed class PeerPaths : Feature
 
     private long Now => _member.Clock.Now;
 
-    /// <summary>Returns false if that member is known to be reached over streams only.</summary>
+    /// <summary>Returns false if the peer is known to be reachable only over streams.</summary>
     public bool PassesDatagrams(NodeIdentity other) =>
         _table.Find(other) is not { Dials.Any: false } path || !IsBlocked(path);
 
@@ -85,9 +87,11 @@ internal sealed class PeerPaths : Feature
     public void CheckVacant(IReadOnlyList<NodeIdentity> seeds, Action<bool> judged) =>
         _ports.CheckVacant(seeds, judged);
 
-    /// <summary>R16.10: where datagrams do not pass, the port of a running member may be reported as closed.</summary>
-    /// <param name="other">The member.</param>
-    /// <param name="wasConnected">Whether a TCP connection to it was open until now, so that its datagrams should have come too.</param>
+    /// <summary>
+    /// R16.10: returns whether a closed port can be believed. Where datagrams do not pass, the port of a running member may be reported as closed.
+    /// </summary>
+    /// <param name="other">The member whose port is checked.</param>
+    /// <param name="wasConnected">Whether a TCP connection to that member was open until now, so that its datagrams should have arrived too.</param>
     public bool TrustsClosedPort(NodeIdentity other, bool wasConnected) =>
         _lastDatagramAt is not null
         && !(wasConnected ? HearsNoDatagrams : HearsOnlyStreams)
@@ -107,12 +111,12 @@ internal sealed class PeerPaths : Feature
         _trials.Remind(other);
     }
 
-    /// <summary>R16.9: a stream could not be connected.</summary>
+    /// <summary>R16.9: records that a stream could not be connected, and logs the failure at most once a minute.</summary>
     public void NoteFailure(DialFailure failure)
     {
         var other = failure.Member;
 
-        // No member may run at the address of an Announce, so that failure is remembered only for a check that waits for it.
+        // The address of an Announce may have no member, so that failure is recorded only if a port check is waiting for it.
         var path = failure.Purpose == StreamPurpose.Announce ? _table.Find(other) : _table.FindOrAdd(other);
 
         if (failure.IsRefusal)
@@ -142,12 +146,12 @@ internal sealed class PeerPaths : Feature
         }
     }
 
-    /// <summary>When a frame for that member is worth sending again, after one has failed.</summary>
+    /// <summary>Returns the earliest time at which to send the peer another frame after a failure.</summary>
     public long RetryAt(NodeIdentity other) => Math.Max(Now, _table.Find(other)?.Dials.RetryAt ?? 0);
 
     public void NoteDatagram() => _lastDatagramAt = Now;
 
-    /// <summary>The instance has accepted a packet, which came as a datagram or over that connection.</summary>
+    /// <summary>Records a packet that the instance has accepted. The connection is null for a datagram.</summary>
     public void NotePacket(ReadOnlySpan<byte> packet, StreamConnection? connection)
     {
         if ((connection is null && _table.IsEmpty) || SigningCodec.HeaderOf(packet) is not { } header)
@@ -165,7 +169,7 @@ internal sealed class PeerPaths : Feature
         }
     }
 
-    /// <summary>R16.8: chooses the ways of a packet for which the core has chosen a datagram.</summary>
+    /// <summary>R16.8: returns the transports for a packet for which the core has chosen a datagram.</summary>
     public Carriers CarriersOf(NodeIdentity to, ReadOnlySpan<byte> packet)
     {
         var path = _table.Find(to);
@@ -180,7 +184,7 @@ internal sealed class PeerPaths : Feature
             return Carriers.Datagram;
         }
 
-        // An answer returns the way its question came, and a sync takes datagrams only after its stream has failed.
+        // An answer uses the transport of its request, and a sync uses datagrams only after its stream has failed.
         if (IsAnswer(kind) || kind == MessageKind.SyncDigest)
         {
             return Carriers.Datagram;
@@ -192,7 +196,7 @@ internal sealed class PeerPaths : Feature
             : Carriers.Both;
     }
 
-    /// <summary>R16.9: returns whether a frame may open a connection now. If not, the member hears of its failure in a moment.</summary>
+    /// <summary>R16.9: returns whether a frame may open a connection now. If not, the frame of an exchange is reported as failed a moment later.</summary>
     public bool TryDial(NodeIdentity to, StreamPurpose purpose)
     {
         var path = _table.Find(to);
@@ -234,7 +238,7 @@ internal sealed class PeerPaths : Feature
             _table.Find(occurred.Identity)?.Dials.Clear();
         }
 
-        // The other member would send its gossip and its answers in vain, until one of the two probes the other.
+        // Greet the peer over a stream, because it would otherwise send its gossip and answers in vain until one of the two members probes the other.
         if (
             occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed
             && HearsNoDatagrams
@@ -250,7 +254,7 @@ internal sealed class PeerPaths : Feature
     {
         while (_pings.TryDequeue(out var ping))
         {
-            // A greeting is needless if the member has come over a stream meanwhile, and a Ping if it has answered a datagram.
+            // A greeting is needless if the peer has fallen back to TCP meanwhile, and a Ping by datagram is needless if the peer has answered a datagram.
             var hasFallenBack = _table.Find(ping.To) is { TcpFallbacks: > 0 };
             var isNeeded = ping.Over is null ? hasFallenBack : !hasFallenBack && HearsOnlyStreams;
 
@@ -268,7 +272,7 @@ internal sealed class PeerPaths : Feature
     private static bool IsAnswer(MessageKind kind) =>
         kind is MessageKind.Ack or MessageKind.Feed or MessageKind.SyncRecords;
 
-    /// <summary>Whether packets of this kind take streams on a healthy network too.</summary>
+    /// <summary>Returns whether packets of this kind use streams on a healthy network too.</summary>
     private static bool IsExchange(MessageKind kind) =>
         kind
             is MessageKind.SyncDigest
@@ -277,7 +281,10 @@ internal sealed class PeerPaths : Feature
                 or MessageKind.ItemRequest
                 or MessageKind.Items;
 
-    /// <summary>A member that has left sends no Ping, so the replies to its handover end a doubt that a congested link has raised.</summary>
+    /// <summary>
+    /// Returns whether a datagram of this kind proves that UDP reaches its sender. A member that has left sends no Ping, so the replies to its handover count
+    /// too, and end a suspicion that a congested link has raised.
+    /// </summary>
     private bool ProvesDatagrams(MessageKind kind) =>
         IsAnswer(kind) || (kind == MessageKind.Items && _member.IsDefunct);
 

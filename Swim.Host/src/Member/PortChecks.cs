@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>What the check of a member's UDP port has shown.</summary>
 internal enum PortVerdict
 {
-    /// <summary>The port is open, or its machine does not tell.</summary>
+    /// <summary>The port is open, or its machine does not report closed ports.</summary>
     Unknown,
     Closed,
 
@@ -14,12 +14,12 @@ internal enum PortVerdict
 /// <summary>R16.10: checks the UDP ports of other members, and decides what a closed port proves.</summary>
 internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable table) : Feature
 {
-    // An answer over a new stream takes up to three round trips, and the time to handle them.
+    // The round trips to wait for an answer over a new stream: up to three, and one more for the time to handle them.
     private const int RoundTripsOfStream = 4;
     private static readonly TimeSpan MinSilence = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMilliseconds(500);
 
-    // Windows reports a refusal only after two seconds.
+    // How long to wait for a connection to be refused. Windows reports a refusal only after two seconds.
     private static readonly TimeSpan RefusalTimeout = StreamSettings.ConnectTimeoutOn(isWindows: true);
 
     private readonly List<ClosedPort> _closed = [];
@@ -27,8 +27,8 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     private long Now => member.Clock.Now;
 
     /// <summary>
-    /// Checks the port of a member or a seed that has not answered, and calls back only if no process runs there. A port that forwards only TCP
-    /// looks closed too, so from now on the packets for that address also take a stream. The caller should repeat its request.
+    /// Checks the port of a member or a seed that has not answered, and calls back only if no process runs there. A port that forwards only TCP looks closed
+    /// too, so from now on the packets for that address are also sent over a stream. The caller should repeat its request.
     /// </summary>
     public void CheckEnded(NodeIdentity other, Action ended)
     {
@@ -56,9 +56,9 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     }
 
     /// <summary>
-    /// Checks the port of a member whose probe has failed, and calls back only if no process runs there. The port of a paused member looks closed too
-    /// if it has only TCP, or if a firewall passes only the datagrams of known flows. So where streams pass, its machine must also have refused the
-    /// probe's stream (R16.5), which a machine accepts for a paused process.
+    /// Checks the port of a member whose probe has failed, and calls back only if no process runs there. The port of a paused member looks closed too if the
+    /// port forwards only TCP, or if a firewall passes only the datagrams of known flows. So where streams pass, the member's machine must also have refused
+    /// the probe's stream (R16.5), because a machine still accepts connections for a paused process.
     /// </summary>
     public void CheckCrashed(NodeIdentity other, long probedAt, Action crashed)
     {
@@ -84,7 +84,7 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         }
     }
 
-    /// <summary>Checks the port of a member. The caller must know that <see cref="PeerPaths.TrustsClosedPort"/>.</summary>
+    /// <summary>Checks the UDP port of a member. The caller must have checked <see cref="PeerPaths.TrustsClosedPort"/>.</summary>
     public void CheckPort(NodeIdentity other, Action<PortVerdict> judged) =>
         member.Begin(
             new CheckPortsClosed([other.EndPoint], member.Options.BindEndPoint.Address),
@@ -97,8 +97,8 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         );
 
     /// <summary>
-    /// Checks whether no process runs at any of these seeds. They have had an Announce over a stream (R16.8), so a seed that is behind a
-    /// port for TCP alone has answered by now.
+    /// Checks whether no process runs at any of these seeds. The seeds have been sent an Announce over a stream (R16.8), so a seed whose port forwards only TCP
+    /// has answered by now.
     /// </summary>
     public void CheckVacant(IReadOnlyList<NodeIdentity> seeds, Action<bool> judged) =>
         member.Begin(
@@ -106,7 +106,7 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
             (areClosed, _) => judged(areClosed)
         );
 
-    /// <summary>A connection was refused.</summary>
+    /// <summary>Schedules another look at the closed ports that await confirmation, because a connection was refused.</summary>
     public void LookAgain() => DueAt = _closed.Count > 0 ? 0 : DueAt;
 
     public override void Tick()
@@ -132,12 +132,12 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     }
 
     /// <summary>
-    /// A refused connection confirms the closed port at once. A silent stream does so too, because TCP may be blocked or a proxy may accept
-    /// for any address, but not where datagrams are in doubt.
+    /// Confirms a closed UDP port over TCP. A refused connection confirms it at once. A silent stream confirms it after a timeout, because TCP may be blocked
+    /// or a proxy may accept for any address, but not where UDP seems blocked.
     /// </summary>
     private void AskStream(NodeIdentity other, PeerPath path, long since, Action ended)
     {
-        // A member that is alone answers one that has left only when it knows of the leave, and the first Announce tells it that.
+        // A member that is alone answers a leaver only once it knows of the leave, which it learns from the first Announce.
         var announces =
             member.IsDefunct ? 2
             : path.FrameSentAt < since ? 1
@@ -164,6 +164,6 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         DueAt = 0;
     }
 
-    /// <summary>A closed port that waits for the word of a stream.</summary>
+    /// <summary>A closed UDP port that awaits confirmation by a refused or silent stream.</summary>
     private sealed record ClosedPort(PeerPath Path, long Since, long Until, bool NeedsRefusal, Action Ended);
 }

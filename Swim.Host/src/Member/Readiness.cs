@@ -1,9 +1,9 @@
 namespace Swim.Host;
 
-/// <summary>What the health check and the virtual cluster's orchestrator make of a member's <see cref="Life"/>.</summary>
+/// <summary>A member's <see cref="Life"/>, as the health check and the virtual cluster's orchestrator see it.</summary>
 internal enum Readiness
 {
-    /// <summary>It has seeds, and none has let it in yet.</summary>
+    /// <summary>The member has seeds, and no seed has admitted it yet.</summary>
     Unadmitted,
 
     /// <summary>The shared state is still arriving.</summary>

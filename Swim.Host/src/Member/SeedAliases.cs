@@ -1,24 +1,23 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R16.13: lets a member join through an <i>alias</i>, which is an address that reaches a member without being the one that it advertises.
-/// Loopback, a second network card and a service's virtual address are aliases.
+/// R16.13: lets a member join through an <i>alias</i>, which is an address that reaches a member without being the member's advertised address. Loopback, a
+/// second network card and a service's virtual address are aliases.
 /// <para>
-/// The core drops a request that names an alias (R9.3). So its receiver answers with a <see cref="Referral"/> and changes no state, and the
-/// asker repeats the request at the advertised address. A virtual address reaches any instance, including the asker and other newcomers. So
-/// a new member asks its aliases many times in its first seconds. Each request takes a new port or connection, because a balancer keeps a flow
-/// at one instance.
+/// The core drops a request that names an alias (R9.3). So the receiver answers with a <see cref="Referral"/> and changes no state, and the asker repeats the
+/// request at the advertised address. A virtual address reaches any instance, including the asker and other newcomers. So a new member asks its aliases many
+/// times in its first seconds. Each request uses a new port or connection, because a load balancer keeps a flow at one instance.
 /// </para>
 /// </summary>
 internal sealed class SeedAliases(HostedMember member) : Feature
 {
-    // An address that is forgotten is learned again with its next request.
+    // Limits the tracked addresses. At the limit all are forgotten, and each is learned again with its next request.
     private const int MaxAddresses = 4096;
 
     private const int FirstRequests = 30;
     private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(50);
 
-    // The keys are the numbers of the addresses in referrals.
+    // The asked addresses, keyed by the number that stands for each address in a referral.
     private readonly Dictionary<ulong, AskedAddress> _asked = [];
 
     // The aliases that get further requests, in turns.
@@ -44,7 +43,9 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         Find(seed) is { Reached: { } reached } alias
         && (alias.ReachesOnlySelf || member.Snapshot.TryGetMember(reached, out _));
 
-    /// <summary>Must be called for each packet that is sent, of which only a request to join names no generation.</summary>
+    /// <summary>
+    /// Records a request to join. Must be called for each packet that is sent, and recognizes a request by a destination without a generation.
+    /// </summary>
     public void NoteSent(NodeIdentity to, PacketChannel channel)
     {
         if (to.Generation != 0)
@@ -65,7 +66,9 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         asked.NoteRequest(channel);
     }
 
-    /// <summary>Returns true if an Announce was a request for an alias or its answer, which the core must not get.</summary>
+    /// <summary>
+    /// Handles an Announce that is a request to an alias or the answer to such a request. Returns true if so, and the core must then not get the packet.
+    /// </summary>
     public bool TryHandle(in PacketHeader<NodeIdentity> announce, StreamConnection? connection)
     {
         var (sender, named) = (announce.Source, announce.Destination);
@@ -95,7 +98,10 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         return true;
     }
 
-    /// <summary>A seed of an earlier release sends no referral. But with keys, its Hello names the address that it advertises (R18.2).</summary>
+    /// <summary>
+    /// Asks to join at the address in a seed's Hello. A seed of an earlier release sends no referral, but with keys its Hello names its advertised address
+    /// (R18.2).
+    /// </summary>
     public void OnHello(NodeIdentity sender, PacketChannel channel)
     {
         var address = NodeIdentity.Unknown(sender.EndPoint);
@@ -111,7 +117,7 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         }
     }
 
-    /// <summary>An address at which a member is up is that member's own, even if it has been an alias.</summary>
+    /// <summary>Forgets an alias when a member comes up at that address, because the address is then that member's own.</summary>
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (occurred.Kind == SwimEventKind.MemberUp)
@@ -191,7 +197,9 @@ internal sealed class SeedAliases(HostedMember member) : Feature
         }
     }
 
-    /// <summary>It takes no step, because a member that has left also asks its seeds, for a successor (R17.8).</summary>
+    /// <summary>
+    /// Sends an Announce without a step of the core, because a member that has left also asks its seeds, to find a member that stays (R17.8).
+    /// </summary>
     private void Ask(NodeIdentity address, PacketChannel channel) =>
         new PathPacket(member, address)
         {
