@@ -1,22 +1,25 @@
 namespace Swim.Host;
 
-/// <summary>R24.6: the rows of the processes that were taken for ended. Each is followed until it is deleted, because a renewal refutes the end.</summary>
+/// <summary>
+/// R24.6: the witness rows of the processes that are believed to have ended. Each row is watched until it is deleted, because a renewal would show
+/// that its process still runs.
+/// </summary>
 internal sealed class EndedRows
 {
-    /// <summary>For this long after an end, the rows are read at the usual pace, because most late renewals come soon.</summary>
+    /// <summary>How long after an end the rows are still read every second, because most late renewals come soon.</summary>
     public const long CloseWatchTime = 15 * TimeSpan.TicksPerSecond;
 
-    /// <summary>The time between two reads afterwards.</summary>
+    /// <summary>The interval between two reads after <see cref="CloseWatchTime"/> has passed.</summary>
     public const long ReadPeriod = 10 * TimeSpan.TicksPerSecond;
 
-    // The count of renewals in the last read; null before the first.
+    // For each process, the count of renewals in the last read; null before the first read.
     private readonly Dictionary<NodeIdentity, long?> _renewals = [];
 
     public bool IsEmpty => _renewals.Count == 0;
 
     public void Add(NodeIdentity process) => _renewals.TryAdd(process, null);
 
-    /// <summary>Takes a read, and returns whether it shows a renewal of such a row.</summary>
+    /// <summary>Handles a read of the table, and returns whether any watched row has been renewed since the previous read.</summary>
     /// <param name="isSettled">Whether a process no longer matters, because it has left or is in contact again.</param>
     public bool OnRead(WitnessRow[] rows, Predicate<NodeIdentity> isSettled)
     {

@@ -3,19 +3,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
-/// <summary>R24.2: the votes of a member. A change makes a new object.</summary>
-/// <param name="Open">Its own vote that is still undecided, as far as it knows; null until it has a row.</param>
-/// <param name="Won">The votes that the witness has given to it.</param>
+/// <summary>
+/// R24.2: the witness votes of a member. A vote is a unique number in a row, and breaks a tie in favour of the first member that claims it. A change
+/// makes a new object.
+/// </summary>
+/// <param name="Open">The vote of the member's own row that is still undecided, as far as the member knows; null until the member has a row.</param>
+/// <param name="Won">The votes that the witness has given to the member.</param>
 /// <param name="HasFailed">Whether the witness counts as failed (R24.1).</param>
 internal sealed record WitnessVotes(long? Open, long[] Won, bool HasFailed);
 
 /// <summary>R24.4: what the reads of one row have shown. The times are timestamps of the member's clock.</summary>
 /// <param name="IsRenewed">Whether the row has changed within <see cref="WatchedRows.Lifetime"/>.</param>
-/// <param name="ChangedAt">The process may have made removals until this time.</param>
-/// <param name="QuietUntil">It has made none from then until this time; null if that is not known yet.</param>
-/// <param name="StillFor">How long the reads have shown it unchanged.</param>
-/// <param name="KnownFor">How long ago a read first showed it.</param>
-/// <param name="Reservations">R24.7: the reservations that the last read has shown; null if the process is of a release without reservations.</param>
+/// <param name="ChangedAt">The latest time at which the process may have made a removal from a cache.</param>
+/// <param name="QuietUntil">The process has made no removal between <paramref name="ChangedAt"/> and this time; null if no such time is known yet.</param>
+/// <param name="StillFor">How long the reads have shown the row unchanged.</param>
+/// <param name="KnownFor">How long ago a read first showed the row.</param>
+/// <param name="Reservations">R24.7: the leases that the process may hold or claim, as of the last read; null if its release has no reservations.</param>
 internal sealed record WatchedRow(
     bool IsRenewed,
     long ChangedAt,
@@ -31,8 +34,8 @@ internal sealed record WatchedRow(
 internal sealed record WitnessRead(IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows, long AfterVersion);
 
 /// <summary>
-/// The witness of a member, as leases and caches see it. Any thread may use it, and no call waits. A member without a witness has one too,
-/// which knows nothing.
+/// The witness of a member, as leases and caches see it. Any thread may use this class, and no call blocks. A member without a witness has an
+/// instance too, which has no rows and no votes.
 /// </summary>
 internal sealed class MemberWitness
 {
@@ -46,7 +49,10 @@ internal sealed class MemberWitness
     private long _removals;
     private long _storedVersion;
 
-    /// <summary>Is raised when the votes, the rows or the stored reservations change. That happens under the lock of the witness, so a handler must only post.</summary>
+    /// <summary>
+    /// Is raised when the votes, the rows or the stored reservations change. It is raised under the lock of the witness, so a handler must only post
+    /// its work to a queue.
+    /// </summary>
     public event Action? Changed;
 
     public bool IsPresent => _keeper is not null;
@@ -56,10 +62,10 @@ internal sealed class MemberWitness
     /// <summary>Whether the member has a witness, and can use it.</summary>
     public bool Works => _votes is { Open: not null, HasFailed: false };
 
-    /// <summary>Null unless <see cref="Watch"/> was called lately and the last read has succeeded.</summary>
+    /// <summary>The last read of the table; null unless <see cref="Watch"/> was called lately and that read has succeeded.</summary>
     public WitnessRead? LastRead => _lastRead;
 
-    /// <summary>The rows of the last read, or none.</summary>
+    /// <summary>The rows of the last read; empty if <see cref="LastRead"/> is null.</summary>
     public IReadOnlyDictionary<NodeIdentity, WatchedRow> Rows =>
         _lastRead?.Rows ?? FrozenDictionary<NodeIdentity, WatchedRow>.Empty;
 
@@ -74,7 +80,7 @@ internal sealed class MemberWitness
 
     public static MemberWitness Of(IMemberContext member) => member.GetOrAdd(_ => new MemberWitness());
 
-    /// <summary>Gives the witness to a cache, which will count its removals there.</summary>
+    /// <summary>Returns the witness of a member, and records that the member has a cache, which will count its removals at the witness.</summary>
     public static MemberWitness ForCacheOf(IMemberContext member)
     {
         var witness = Of(member);
@@ -104,23 +110,23 @@ internal sealed class MemberWitness
         return keeper;
     }
 
-    /// <summary>A cache of this member has removed an entry.</summary>
+    /// <summary>Counts a removal by a cache of this member. The next renewal writes the count into the member's row.</summary>
     public void CountRemoval() => Interlocked.Increment(ref _removals);
 
-    /// <summary>R24.7: has these reservations written with an early renewal.</summary>
+    /// <summary>R24.7: replaces this member's reservations, and requests an early renewal that writes them.</summary>
     public void Store(OwnReservations reservations)
     {
         _reservations = reservations;
         Post(keeper => keeper.RenewEarly());
     }
 
-    /// <summary>Has the rows read for the next few seconds.</summary>
+    /// <summary>Asks the <see cref="WitnessKeeper"/> to read the rows of the table during the next few seconds.</summary>
     public void Watch() => Post(keeper => keeper.Watch());
 
-    /// <summary>R24.6: has the row of a process followed that was taken for ended.</summary>
+    /// <summary>R24.6: asks the <see cref="WitnessKeeper"/> to watch the row of a process that is believed to have ended, in case the row is renewed.</summary>
     public void WatchForReturn(NodeIdentity process) => Post(keeper => keeper.WatchForReturn(process));
 
-    /// <summary>Has the witness asked for a vote. The caller repeats this while it needs the vote.</summary>
+    /// <summary>Asks the <see cref="WitnessKeeper"/> to claim a vote of the owner's row. The caller repeats this call while it needs the vote.</summary>
     public void AskForVote(NodeIdentity owner, long vote) => Post(keeper => keeper.AskForVote(owner, vote));
 
     public void Publish(WitnessVotes votes, WitnessRead? lastRead, long storedVersion)

@@ -1,16 +1,18 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Decides whether leases and caches may believe the signs that a process has ended (R20.11). Any thread may use it.
+/// Decides whether leases and caches may believe the evidence that a process has ended, such as a closed connection and a closed port (R20.11). Any
+/// thread may use this class.
 /// <para>
-/// A firewall or a reused address can forge those signs. So a strict member believes none (R25.1), and a member whose witness works first
-/// looks whether the process still renews its row (R24.6). A row can also stand still because one renewal is late. So no verdict is final: the
-/// witness keeps reading the row, and a renewal refutes the end. Other features believe the signs as they are, because an error costs them little.
+/// A firewall or a reused address can produce false evidence. So a member with StrictGuarantees never believes the evidence (R25.1), and a member
+/// whose witness works first checks whether the process still renews its row (R24.6). A row can also stay unchanged because one renewal is late. So
+/// no verdict is final: the witness keeps reading the row, and a renewal refutes the end. Other features believe the evidence without this check,
+/// because an error costs them little.
 /// </para>
 /// </summary>
 internal sealed class ProcessEnds(IMemberContext member)
 {
-    /// <summary>A running process has renewed its row after this time, unless the renewal is late.</summary>
+    /// <summary>How long a row must stay unchanged to confirm an end. A running process renews its row within this time, unless the renewal is late.</summary>
     public static readonly TimeSpan StillTime = WitnessKeeper.RenewPeriod * 1.25;
 
     private const int MaxInquiries = 1024;
@@ -18,7 +20,7 @@ internal sealed class ProcessEnds(IMemberContext member)
     private readonly MemberWitness _witness = MemberWitness.Of(member);
     private readonly Lock _lock = new();
 
-    // The processes that have shown the signs of an end, the oldest first.
+    // The processes for which there is evidence of an end, the oldest inquiry first.
     private readonly OrderedDictionary<NodeIdentity, Inquiry> _inquiries = [];
 
     private enum Verdict
@@ -35,12 +37,12 @@ internal sealed class ProcessEnds(IMemberContext member)
 
     public static ProcessEnds Of(IMemberContext member) => member.GetOrAdd(own => new ProcessEnds(own));
 
-    /// <summary>The commands that remove processes. The quotation marks keep a log from replacing an identity with a name.</summary>
+    /// <summary>Returns the commands that remove these processes. The quotation marks keep the log from replacing an identity with a name.</summary>
     public static string RemovalCommands(IEnumerable<NodeIdentity> processes) =>
         string.Join("; ", processes.Select(process => $"swim remove \"{process}\""));
 
     /// <summary>
-    /// Whether a process has ended, by all evidence. A witness can also confirm signs that a firewall around this member might have given. The
+    /// Whether a process has ended, by all evidence. A witness can also confirm evidence that a firewall around this member might have produced. The
     /// caller asks again while it needs to know.
     /// </summary>
     public bool HasEnded(NodeIdentity process, PeerState state)
@@ -49,7 +51,9 @@ internal sealed class ProcessEnds(IMemberContext member)
         return (state.HasEnded || (state.Fate == Fate.Rejected && _witness.Works)) && BelievesEnd(process);
     }
 
-    /// <summary>Whether a process that shows all signs of an end counts as ended. The caller asks again while it needs to know.</summary>
+    /// <summary>
+    /// Whether a process counts as ended, given that the network shows all evidence of its end. The caller asks again while it needs to know.
+    /// </summary>
     public bool BelievesEnd(NodeIdentity process) =>
         !IsStrict
         && (
@@ -72,13 +76,13 @@ internal sealed class ProcessEnds(IMemberContext member)
 
         lock (_lock)
         {
-            // Signs after which the row was renewed are forged, so only the expiry of the row shows an end.
+            // If the row was renewed after the evidence of an end appeared, the evidence was false, so only the expiry of the row shows an end.
             return row.StillFor < StillTime
                 || row.QuietUntil > _inquiries.GetValueOrDefault(process)?.SignsAt;
         }
     }
 
-    /// <summary>R24.6: whether a process was taken for ended, renews its row nevertheless, and is still out of reach.</summary>
+    /// <summary>R24.6: whether a process was believed to have ended, renews its row nevertheless, and is still unreachable.</summary>
     public bool IsRefuted(NodeIdentity process)
     {
         if (_witness.Rows.GetValueOrDefault(process) is not { IsRenewed: true })
@@ -95,7 +99,7 @@ internal sealed class ProcessEnds(IMemberContext member)
         }
     }
 
-    /// <summary>Forgets the signs of an end if the process is in contact again, and returns whether it is.</summary>
+    /// <summary>Forgets the evidence of an end if the process is in contact again. Returns whether the process is in contact.</summary>
     public bool ForgetIfHeard(NodeIdentity process, PeerState state)
     {
         if (state is not { IsHeard: true, Standing: Standing.Active })
@@ -146,7 +150,10 @@ internal sealed class ProcessEnds(IMemberContext member)
         return inquiry.Verdict;
     }
 
-    /// <summary>A process without a row has no witness, so nothing speaks against the signs. Nor does a witness that has failed.</summary>
+    /// <summary>
+    /// Whether the witness leaves the evidence of an end uncontradicted. That includes a failed witness, and a process without a row, which has no
+    /// witness.
+    /// </summary>
     private bool SeemsEnded(NodeIdentity process) =>
         !_witness.Works
         || (
@@ -174,7 +181,7 @@ internal sealed class ProcessEnds(IMemberContext member)
     /// <summary>What has been concluded about one process.</summary>
     private sealed class Inquiry(long signsAt)
     {
-        /// <summary>The timestamp at which a caller first asked about its signs of an end.</summary>
+        /// <summary>The timestamp at which a caller first asked whether to believe the end of the process.</summary>
         public long SignsAt => signsAt;
 
         public Verdict Verdict { get; set; }

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>A vote for which this member asks the witness. The times are ticks of the keeper.</summary>
+/// <summary>A vote that this member tries to claim at the witness. The times are ticks of the <see cref="WitnessKeeper"/>.</summary>
 internal sealed class VoteRequest(NodeIdentity owner, long vote)
 {
     public NodeIdentity Owner => owner;
@@ -17,18 +17,19 @@ internal sealed class VoteRequest(NodeIdentity owner, long vote)
 }
 
 /// <summary>
-/// R24.2: the votes that this member asks for, and those that it has won. A failover of the database can lose its last writes, so a vote
-/// counts only when the same statement has succeeded twice, a second apart. The winner then repeats it for as long as a rival may still ask.
+/// R24.2: the witness votes that this member asks for, and the votes that it has won. A vote breaks a tie between two halves of a lease's voters. A
+/// failover of the database can lose its last writes, so a vote counts as won only when the same statement has succeeded twice, a second apart. The
+/// winner then repeats the statement for as long as another member may still ask for the vote.
 /// </summary>
 internal sealed class VoteRequests
 {
     private const long ConfirmationTime = TimeSpan.TicksPerSecond;
     private const long RepeatTime = 30 * TimeSpan.TicksPerSecond;
 
-    // A lease that needs a vote asks again with each poll.
+    // How long a request lasts unless it is repeated. A lease that needs a vote asks again with each poll.
     private const long RequestTime = 5 * TimeSpan.TicksPerSecond;
 
-    // A vote is needed only until the voters have changed, so the oldest ones are long out of use.
+    // How many won votes are kept. A vote is needed only until the voters have changed, so the oldest votes are long out of use.
     private const int MaxWon = 256;
 
     private readonly Dictionary<long, VoteRequest> _requests = [];

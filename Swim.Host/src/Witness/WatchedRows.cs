@@ -1,12 +1,12 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R24.4: concludes from successive reads of the table which processes still run, and until when each has made no removal. It measures by
-/// this member's clock alone, so no other clock can mislead it.
+/// R24.4: concludes from successive reads of the table which processes still run, and until when each process has made no removal from a cache. All
+/// times come from this member's clock, so a wrong clock elsewhere has no effect.
 /// </summary>
 internal sealed class WatchedRows(TimeProvider clock)
 {
-    /// <summary>A process whose row has not changed for this long is taken to have lost the database.</summary>
+    /// <summary>How long a row may stay unchanged before it expires. Its process is then assumed to have ended or lost the database.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(10);
 
     // A process that has regained the database renews its row within this time.
@@ -14,19 +14,20 @@ internal sealed class WatchedRows(TimeProvider clock)
 
     private Dictionary<NodeIdentity, History> _histories = [];
 
-    /// <summary>Null while nothing is known.</summary>
+    /// <summary>What the reads have shown of each process; null while nothing is known.</summary>
     public Dictionary<NodeIdentity, WatchedRow>? Conclusions { get; private set; }
 
-    /// <summary>The reads have stopped or failed, so nothing is known of the time since the last one.</summary>
+    /// <summary>Forgets all reads. The keeper calls this when reads stop or fail, because nothing is known of the time since the last read.</summary>
     public void Forget()
     {
         _histories = [];
         Conclusions = null;
     }
 
+    /// <summary>Updates <see cref="Conclusions"/> from one read of the table.</summary>
     /// <param name="rows">The rows of the other processes.</param>
     /// <param name="beganAt">The timestamp at which the read began.</param>
-    /// <param name="endedAt">The timestamp at which it ended.</param>
+    /// <param name="endedAt">The timestamp at which the read ended.</param>
     public void OnRead(IEnumerable<WitnessRow> rows, long beganAt, long endedAt)
     {
         _histories = rows.DistinctBy(row => row.Member)
@@ -46,7 +47,7 @@ internal sealed class WatchedRows(TimeProvider clock)
 
     private History UpdateHistory(WitnessRow row, long beganAt, long endedAt)
     {
-        // A count that has fallen shows a failover of the database, after which the earlier reads prove nothing.
+        // A count of renewals that has fallen shows a failover of the database, after which the earlier reads prove nothing.
         if (!_histories.TryGetValue(row.Member, out var history) || row.Renewals < history.Row.Renewals)
         {
             history = new History(row, endedAt);
@@ -57,7 +58,7 @@ internal sealed class WatchedRows(TimeProvider clock)
         }
         else if (clock.GetElapsedTime(history.StillSince, beganAt) >= Lifetime)
         {
-            // The removals after its last renewal are in no count.
+            // The expiry counts as a change, because removals after the last renewal were never written to the row.
             history.ChangedAt = history.HasExpired ? history.ChangedAt : endedAt;
             history.HasExpired = true;
             history.IsRenewed = false;
@@ -69,9 +70,9 @@ internal sealed class WatchedRows(TimeProvider clock)
     }
 
     /// <summary>
-    /// A process may be paused between taking its count and writing it, so a new renewal alone says nothing of when the count was right. But
-    /// it takes the count of a renewal only after the one before has been stored. So if a read has shown renewal n, the count of renewal
-    /// n + 2 was taken after that read began.
+    /// Updates the history of a row that has been renewed. A process may be paused between reading its count of removals and writing it, so a new
+    /// renewal alone does not show when the count was right. But the process reads the count for a renewal only after the previous renewal has been
+    /// stored. So if a read of the table has shown renewal n, the count in renewal n + 2 dates from after the start of that read.
     /// </summary>
     private static void OnRenewal(History history, WitnessRow row, long endedAt)
     {
@@ -108,7 +109,7 @@ internal sealed class WatchedRows(TimeProvider clock)
 
         public bool HasExpired { get; set; }
 
-        /// <summary>For each of the last renewals, when the last read began that has shown it.</summary>
+        /// <summary>For each recent renewal number, when the last read that showed this number began.</summary>
         public Dictionary<long, long> ReadAt { get; } = [];
     }
 }

@@ -8,8 +8,8 @@ namespace Swim.Host;
 /// <summary>The state of a member's witness, for the dashboard.</summary>
 /// <param name="Table">The name of the table.</param>
 /// <param name="RenewedAt">When the row was last renewed; null if it never was.</param>
-/// <param name="StatementSeconds">How long that took.</param>
-/// <param name="Trouble">Why the witness does not work; null if it does.</param>
+/// <param name="StatementSeconds">How long the last renewal took.</param>
+/// <param name="Trouble">Why the witness does not work; null if it works.</param>
 internal sealed record WitnessReport(
     string Table,
     DateTimeOffset? RenewedAt,
@@ -18,8 +18,8 @@ internal sealed record WitnessReport(
 );
 
 /// <summary>
-/// R24.1: renews this member's row, asks for votes, and reads the other rows on request. It sends one statement at a time, so a slow database
-/// gets no more load.
+/// R24.1: renews this member's row in the table of the witness, claims votes that break ties, and reads the other rows on request. The keeper sends
+/// one statement at a time, so that a slow database gets no additional load.
 /// </summary>
 internal sealed class WitnessKeeper(
     IExtensionEffects effects,
@@ -33,7 +33,7 @@ internal sealed class WitnessKeeper(
     // The witness counts as failed when statements have led to no renewal for this long.
     private const long FailureTime = 5 * TimeSpan.TicksPerSecond;
 
-    // A slower renewal does not count for that, because a holder needs up to four statements to win a vote before its lease ends.
+    // The longest renewal that resets FailureTime. It is short, because a holder needs up to four statements to win a vote before its lease ends.
     private const long MaxRenewalTime = 1500 * TimeSpan.TicksPerMillisecond;
     private const long ReadPeriod = TimeSpan.TicksPerSecond;
     private const long RetryTime = TimeSpan.TicksPerSecond;
@@ -43,15 +43,15 @@ internal sealed class WitnessKeeper(
     private readonly WatchedRows _rows = new(effects.Member.Clock);
     private readonly EndedRows _ended = new();
 
-    // The identity that may have a row, and the vote of that row if it is known.
+    // The identity under which this member may have a row, and the open vote of that row if it is known.
     private NodeIdentity? _registered;
     private long? _vote;
 
-    // The vote that leases may use. It stays while the row's is unknown, because each change makes all leases change their voters.
+    // The vote that leases may use. It is kept while the row's vote is unknown, because each change makes all leases change their voters.
     private long? _offered;
     private long _renewals;
 
-    // R24.7: the version of the reservations in the last acknowledged renewal, and what it was when the last read began.
+    // R24.7: the version of the reservations in the last acknowledged renewal, and the value of that version when the last read began.
     private long _storedVersion;
     private long _versionAtRead;
     private Moment? _renewedAt;
@@ -77,8 +77,9 @@ internal sealed class WitnessKeeper(
     private bool IsWatching => !NeedsNoRow && (Now.Ticks < _watchUntil || _staleAt is not null);
 
     /// <summary>
-    /// R24.1: whether this process has left before it joined, and has no cache. It cannot have a lease, but the others may never have heard
-    /// of it, and would take its row for that of a rival (R24.3). A process with a cache needs the row, because it can still remove entries.
+    /// R24.1: whether this process has left before it joined, and has no cache. Such a process cannot have a lease, but other members may never have
+    /// heard of it, and would mistake it for a rival, an unreachable process that may hold a lease (R24.3). A process with a cache needs its row,
+    /// because it can still remove entries.
     /// </summary>
     private bool NeedsNoRow => !_hasTakenPart && View.Phase == MemberPhase.Left && !witness.HasCache;
 
@@ -120,10 +121,16 @@ internal sealed class WitnessKeeper(
 
     public override void Tick() => Proceed();
 
-    /// <summary>The row stays, because an instance that is cut off from this one learns of its end only by seeing it expire.</summary>
+    /// <summary>
+    /// Stops sending statements. The row is not deleted, because an instance that is cut off from this process learns of the end only by seeing the
+    /// row expire.
+    /// </summary>
     public override void Stop() => _isStopped = true;
 
-    /// <summary>Votes of different rows must differ, and a row that is inserted again must not repeat a vote that was decided.</summary>
+    /// <summary>
+    /// Returns the first vote of a new row, from a hash of the identity and the time. Votes of different rows must differ, and a row that is inserted
+    /// again must not repeat a vote that was decided.
+    /// </summary>
     private static long NewVote(NodeIdentity member, DateTimeOffset now)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{member} {now.UtcTicks}"));
@@ -142,7 +149,7 @@ internal sealed class WitnessKeeper(
         _requests.DropOld(Now.Ticks);
         _hasTakenPart |= View.Phase is MemberPhase.Fetching or MemberPhase.Joined;
 
-        // A statement may hang without end, and the last read must not speak for all that time.
+        // The last read is forgotten after a failure too, because a statement may hang forever, and the read would become ever more outdated.
         if ((!IsWatching || HasFailed) && _rows.Conclusions is not null)
         {
             _rows.Forget();
@@ -161,7 +168,7 @@ internal sealed class WitnessKeeper(
         WakeAfter(TimeSpan.FromTicks(ReadPeriod));
     }
 
-    /// <summary>Deletes the row. No statement follows that, so the witness cannot count as failed any more.</summary>
+    /// <summary>Deletes the row. Then clears the timeouts by which the witness fails, because no further statement follows.</summary>
     private void Withdraw()
     {
         if (_registered is not { } row)
@@ -217,8 +224,8 @@ internal sealed class WitnessKeeper(
     {
         var self = Self;
 
-        // The row of an earlier identity would expire, and so say that this process changes no data. A row with a vote that must not be
-        // offered is replaced too, but not while this member still asks for a vote, which may be that one.
+        // The row of an earlier identity is deleted, because its expiry would wrongly show that this process changes no data. A row whose vote must
+        // not be offered is replaced too, but not while this member still asks for a vote, which may be the vote of that row.
         var hasOldVote = _vote is not null && _vote != _offered && _requests.Next is null;
 
         if (_registered is { } earlier && (earlier != self || hasOldVote))
@@ -244,7 +251,10 @@ internal sealed class WitnessKeeper(
         }
     }
 
-    /// <summary>R24.2: a database that was restored may have a vote that has been decided since, and whose winner would still count it.</summary>
+    /// <summary>
+    /// R24.2: stores the open vote of the row, and offers it to leases only if it is the first, is new, or follows the last offered vote. A restored
+    /// database may have an earlier vote, which has been decided since, and whose winner would still count it.
+    /// </summary>
     private void Registered(long present, long first)
     {
         _vote = present;
@@ -257,7 +267,7 @@ internal sealed class WitnessKeeper(
 
     private void Renewed(bool isRenewed, Moment sentAt, long version)
     {
-        // The vote has been decided, or the row was deleted. Registering again finds out which.
+        // The vote has been decided, or the row was deleted. Registering again handles both cases.
         if (!isRenewed)
         {
             _vote = null;
@@ -265,7 +275,7 @@ internal sealed class WitnessKeeper(
             return;
         }
 
-        // A lease that has set a reservation waits for the first read after it.
+        // New reservations make a read due at once, because a lease waits for the first read after its reservation was stored.
         _readAt = version == _storedVersion ? _readAt : Math.Min(_readAt, Now.Ticks);
         _storedVersion = version;
         _renewals++;
@@ -284,7 +294,7 @@ internal sealed class WitnessKeeper(
         _staleAt ??= Now.Ticks + FailureTime;
         Run(table.ReadAsync(Cluster), OnRead);
 
-        // R24.1: a replica that is late shows running processes as gone. This member's own row is late there too.
+        // R24.1: a read counts only if it shows this member's last renewal, because a lagging replica would show running processes as gone.
         void OnRead(WitnessRow[] rows)
         {
             if (!Array.Exists(rows, row => row.Member == _registered && row.Renewals >= _renewals))

@@ -3,8 +3,9 @@ using System.Numerics;
 namespace Swim.Host;
 
 /// <summary>
-/// R24.7: the leases that a process has reserved in the table of the witness. They are a Bloom filter, because the table has room for only a
-/// hundred characters. So the reservations can include a lease that was never added, but they never lack one that was.
+/// R24.7: the reservations of a process, which are the leases that it may hold or claim, as stored in the table of the witness. They are a Bloom
+/// filter, because the column has room for only a hundred characters. So the filter can include a lease that was never added, but never lacks a lease
+/// that was added.
 /// </summary>
 internal readonly record struct WitnessReservations(BigInteger Bits)
 {
@@ -14,7 +15,7 @@ internal readonly record struct WitnessReservations(BigInteger Bits)
 
     public static WitnessReservations None => default;
 
-    /// <summary>The reservations of one lease, from a hash of its name.</summary>
+    /// <summary>Returns the filter that contains only one lease, from a hash of the lease's name.</summary>
     public static WitnessReservations Of(ulong hash)
     {
         var bits = BigInteger.Zero;
@@ -27,7 +28,7 @@ internal readonly record struct WitnessReservations(BigInteger Bits)
         return new(bits);
     }
 
-    /// <summary>A damaged text reserves all leases, because its process may hold any of them.</summary>
+    /// <summary>Parses the filter from Base64. A damaged text counts as reserving all leases, because its process may hold any lease.</summary>
     public static WitnessReservations Parse(string text)
     {
         Span<byte> bytes = stackalloc byte[Bytes];
@@ -53,5 +54,5 @@ internal readonly record struct WitnessReservations(BigInteger Bits)
 }
 
 /// <summary>R24.7: the reservations that this process wants in the table.</summary>
-/// <param name="Version">It is higher by one for each change, so that a lease can tell whether the table has its reservation.</param>
+/// <param name="Version">Grows by one with each change, so that a lease can tell whether the table has its reservation.</param>
 internal sealed record OwnReservations(WitnessReservations Reservations, long Version);

@@ -4,24 +4,24 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swim.Host;
 
 /// <summary>
-/// Opens the connection of a witness from the application's data source. If the witness loses it while the application has exhausted the pool,
-/// this class opens one outside the pool, until the pool has one again. Only the thread of the witness calls it.
+/// Opens the connection of a witness from the application's data source. If the witness loses its connection while the application has exhausted the
+/// pool, this class opens a connection outside the pool, for use until the pool has room again. Only the thread of the witness calls this class.
 /// </summary>
 internal sealed class WitnessConnector(DbDataSource source)
 {
     private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TokenTimeout = TimeSpan.FromSeconds(15);
 
-    // The request that waits in the pool. It keeps its place there from one attempt to the next.
+    // The pending request for a pooled connection. It keeps its place in the pool's queue from one attempt to the next.
     private Task<DbConnection>? _request;
 
-    // How long the pool may take; null until it has given a connection, which shows how slow an ordinary login is.
+    // The timeout for a pooled connection; null until the pool has given the first connection, which shows how long an ordinary login takes.
     private TimeSpan? _timeout;
 
     /// <summary>Whether the last connection was opened outside the pool.</summary>
     public bool IsOutsidePool { get; private set; }
 
-    /// <summary>Whether the pool has a connection ready that is to replace the one outside it.</summary>
+    /// <summary>Whether a pooled connection is ready to replace the connection outside the pool.</summary>
     public bool CanReturnToPool => _request is { IsCompletedSuccessfully: true };
 
     public DbConnection Open()
@@ -52,7 +52,7 @@ internal sealed class WitnessConnector(DbDataSource source)
         }
     }
 
-    /// <summary>Returns the connection of a waiting request to the pool as soon as it comes.</summary>
+    /// <summary>Abandons the pending request. Its connection is returned to the pool as soon as the request completes.</summary>
     public void Abandon()
     {
         _request?.ContinueWith(
@@ -70,7 +70,7 @@ internal sealed class WitnessConnector(DbDataSource source)
         _request = null;
     }
 
-    /// <summary>A synchronous request cannot be cancelled, so it waits on a thread of its own.</summary>
+    /// <summary>Requests a pooled connection on a separate thread, because a synchronous request cannot be cancelled.</summary>
     private Task<DbConnection> BeginRequest()
     {
         var request = new Task<DbConnection>(OpenInPool);
@@ -78,7 +78,10 @@ internal sealed class WitnessConnector(DbDataSource source)
         return request;
     }
 
-    /// <summary>A synchronous call needs no thread pool. But a provider of access tokens may refuse it, as Npgsql recommends.</summary>
+    /// <summary>
+    /// Whether an exception means that only asynchronous calls are supported. Synchronous calls are tried first because they need no thread pool, but
+    /// a provider of access tokens may refuse them, as Npgsql recommends.
+    /// </summary>
     private static bool RefusesSynchronousCall(Exception exception) =>
         exception.GetBaseException() is NotSupportedException or NotImplementedException;
 
@@ -111,7 +114,10 @@ internal sealed class WitnessConnector(DbDataSource source)
         }
     }
 
-    /// <summary>Npgsql leaves the password out of the connection string of a data source, and only its method CloneWith adds it again.</summary>
+    /// <summary>
+    /// Creates a connection like the template, with another connection string. It uses Npgsql's CloneWith if present, because Npgsql leaves the
+    /// password out of the connection string of a data source, and only that method adds the password again.
+    /// </summary>
     [UnconditionalSuppressMessage(
         "Trimming",
         "IL2075",
@@ -142,7 +148,10 @@ internal sealed class WitnessConnector(DbDataSource source)
         return connection;
     }
 
-    /// <summary>Npgsql has CloneWithAsync since version 9. It returns a ValueTask of a type that this library cannot name.</summary>
+    /// <summary>
+    /// Copies a connection with CloneWithAsync, which Npgsql has since version 9; returns null if that method is missing. The result is read by
+    /// reflection, because it is a ValueTask of a type that this library cannot name.
+    /// </summary>
     [UnconditionalSuppressMessage(
         "Trimming",
         "IL2075",
@@ -160,7 +169,7 @@ internal sealed class WitnessConnector(DbDataSource source)
             return null;
         }
 
-        // A provider that never answers must not hold the thread of the witness.
+        // A password provider that never answers must not block the thread of the witness.
         if (Task.WaitAny([copying], TokenTimeout) < 0)
         {
             throw new TimeoutException("The password provider of the data source does not answer.");

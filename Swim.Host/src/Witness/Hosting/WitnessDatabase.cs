@@ -6,11 +6,12 @@ using System.Text;
 namespace Swim.Host;
 
 /// <summary>
-/// The table of the witness in a real database. It has a thread and a connection of its own and calls the driver synchronously, because the
-/// row must be renewed while the application has used up its thread pool or its connections. The SQL is the same for all databases.
+/// The table of the witness in a real database. This class has its own thread and connection and calls the driver synchronously, because the member's
+/// row must be renewed even while the application has exhausted its thread pool or its connections. The SQL is the same for all databases.
 /// <para>
-/// R24.7: the reservations of a process are in a second row, because the table has no free column and the application may not be allowed to add one.
-/// That row has another cluster name, so earlier releases never read it. One statement renews both rows.
+/// R24.7: the reservations of a process, which are the leases that it may hold or claim, are in a second row, because the table has no free column
+/// and the application may not be allowed to add a column. The second row has another cluster name, so earlier releases never read it. One statement
+/// renews both rows.
 /// </para>
 /// </summary>
 internal sealed class WitnessDatabase : IWitnessTable, IDisposable
@@ -51,7 +52,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     public Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now) =>
         Begin(() =>
         {
-            // The reservations come first, because a row without them would pass for that of an earlier release.
+            // The row of reservations is inserted first, because a process without that row would be mistaken for a process of an earlier release.
             if (FindVote(ReservationsIdOf(row.Member)) is null)
             {
                 Insert(
@@ -96,7 +97,10 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             ) == 2
         );
 
-    /// <summary>It counts the requests, because some drivers of MySQL report only the rows that have changed.</summary>
+    /// <summary>
+    /// Claims a vote, and returns whether the asker has it. The statement also increments the column <c>requests</c>, so that a repeated claim
+    /// changes the row, because some drivers of MySQL report only the rows that have changed.
+    /// </summary>
     public Task<bool> ClaimVoteAsync(NodeIdentity owner, long vote, NodeIdentity asker) =>
         Begin(() =>
             Change(
@@ -125,7 +129,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             {
                 var id = reader.GetString(0);
 
-                // Some databases compare texts without their case.
+                // The cluster name is compared again, because some databases compare texts case-insensitively.
                 if (reader.GetString(3) == cluster && NodeIdentity.TryParse(id, out var member))
                 {
                     rows.Add(
@@ -158,7 +162,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             ) > 0
         );
 
-    /// <summary>It does not wait for a statement that is under way. The thread closes the connection after that.</summary>
+    /// <summary>Stops accepting statements, and returns at once. The thread closes the connection after the queued statements have run.</summary>
     public void Dispose()
     {
         lock (_statements)
@@ -169,7 +173,9 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 
     private static string ReservationsIdOf(NodeIdentity member) => $"{ReservationsPrefix}{member}";
 
-    /// <summary>It has a hash of the cluster's name, because that name alone can fill the column.</summary>
+    /// <summary>
+    /// Returns the cluster name for rows of reservations. It contains a hash of the real name, because the real name alone can fill the column.
+    /// </summary>
     private static string ReservationsNameOf(string cluster) =>
         ReservationsPrefix + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)), 0, 8);
 
@@ -186,8 +192,9 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         ];
 
     /// <summary>
-    /// Each driver has its own code for a missing table, so it tries to create the table after any error. That fails too if another instance
-    /// has just created it. Only the second read shows whether anything is wrong.
+    /// Returns the open vote of a row; null if the row is missing. After any error of the database, this method tries to create the table, because
+    /// each driver has its own code for a missing table. The creation fails too if another instance has just created the table, so only the second
+    /// read shows whether anything is wrong.
     /// </summary>
     private long? FindVote(string id)
     {
@@ -198,7 +205,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
             return vote;
         }
 
-        // A connection outside the pool lacks what the data source does to prepare one, and so may be in another schema.
+        // A connection outside the pool has not run the data source's initializers, and so may be in another schema.
         var creationError = _connector.IsOutsidePool
             ? "It is not created while the pool of the data source is exhausted."
             : Try(() => Execute(Create))?.Message;
@@ -238,7 +245,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
         return command.ExecuteNonQuery();
     }
 
-    /// <summary>Returns how many rows have matched.</summary>
+    /// <summary>Executes a statement, and returns how many rows have matched.</summary>
     private int Change(string sql, params (string, object)[] parameters) =>
         Execute(sql, parameters) is >= 0 and var rows
             ? rows
@@ -254,8 +261,8 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     }
 
     /// <summary>
-    /// A server of MySQL may have autocommit off, so that no other member would see a statement. One of SQL Server may have NOCOUNT on, so that
-    /// no update would tell whether its condition held.
+    /// Opens the connection and sets the options of its session. A MySQL server may have autocommit off, so that no other member would see a write.
+    /// SQL Server may have NOCOUNT on, so that no update would report whether its condition held.
     /// </summary>
     private DbConnection Open()
     {
@@ -293,7 +300,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
 
         void Run()
         {
-            // A connection of the pool is better, because the data source has prepared it.
+            // A pooled connection is preferred, because the data source has initialized it.
             if (_connector.CanReturnToPool)
             {
                 Close();

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Host;
 
-/// <summary>The dashboard page of the witness: whether each member can use it, and what it shows of the silent ones.</summary>
+/// <summary>The dashboard page of the witness: whether each member can use the witness, and what its table shows of the members that do not answer.</summary>
 internal sealed class WitnessPage : IDashboardPage
 {
     private static readonly Dictionary<string, PageTone> Tones = new()
@@ -26,7 +26,7 @@ internal sealed class WitnessPage : IDashboardPage
 
     public string Name => "witness";
 
-    /// <summary>It is set when the host starts, except in a test host.</summary>
+    /// <summary>The driver of this member's witness; null before the host starts, and in a test host.</summary>
     public ExtensionDriver<WitnessKeeper>? Keeper { get; set; }
 
     public JsonNode? Report()
@@ -70,7 +70,7 @@ internal sealed class WitnessPage : IDashboardPage
         );
     }
 
-    /// <summary>The rows are read only on request, so the first look may not have them yet.</summary>
+    /// <summary>Returns a row of the page for each silent member. The table is read only on request, so the first view may not have its data yet.</summary>
     private IEnumerable<Row> SilentRows(SwimSnapshot<NodeIdentity> snapshot)
     {
         var member = Keeper!.Member;
@@ -106,7 +106,7 @@ internal sealed class WitnessPage : IDashboardPage
         }
     }
 
-    /// <summary>One sentence stands for all members, because a database that is down fails for all.</summary>
+    /// <summary>Returns one trouble for all failing members, because a database that is down fails for all of them.</summary>
     private static PageTrouble TroubleOf(List<(PageMember Member, WitnessReport? State)> failing)
     {
         var others = failing.Count == 1 ? "" : $" and {failing.Count - 1} more";
