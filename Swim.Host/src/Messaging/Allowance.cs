@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>Who uses a name of messages.</summary>
+/// <summary>Who uses a message name: the application, or a feature of this library.</summary>
 internal enum NameOwner
 {
     Application,
@@ -8,11 +8,11 @@ internal enum NameOwner
     /// <summary>A feature of this library that needs channels.</summary>
     Feature,
 
-    /// <summary>A feature that also works with members without an offer, as jobs and caches do (R21.7, R22.7).</summary>
+    /// <summary>A feature that also works with members that announce no message names, as jobs and caches do (R21.7, R22.7).</summary>
     FeatureWithFallback,
 }
 
-/// <summary>Tells the owner of a name by its prefix. Features whose names have no such prefix say so when they subscribe.</summary>
+/// <summary>Derives the owner of a name from its prefix. A feature whose names have no such prefix states the owner when it subscribes.</summary>
 internal static class NameOwners
 {
     public static NameOwner Of(string name) =>
@@ -22,8 +22,8 @@ internal static class NameOwners
 }
 
 /// <summary>
-/// R20.12: counts the calls and the waiting bytes that share one set of limits. The application has one allowance. The calls of each
-/// feature have their own, so that no load of the application can starve a lease, the key ring or a confirmation.
+/// R20.12: counts the calls and the waiting bytes that share one set of limits. The application has one allowance. The calls of each feature have
+/// their own allowance, so that no load of the application can starve a lease, the key ring or a confirmation.
 /// </summary>
 internal sealed class Allowance(int maxCalls, bool isOfFeature)
 {
@@ -33,7 +33,10 @@ internal sealed class Allowance(int maxCalls, bool isOfFeature)
     public int IncomingCalls { get; set; }
     public long WaitingBytes { get; set; }
 
-    /// <summary>An application may lower its limit for the sake of its handlers, which must not leave a feature too few calls.</summary>
+    /// <summary>
+    /// Creates the allowance of a feature, with at least the default limit of calls. An application may lower the limit to protect its handlers, and
+    /// that must not leave a feature too few calls.
+    /// </summary>
     public static Allowance ForFeature(MessagingOptions options) =>
         new(Math.Max(options.MaxCallsInFlight, MessagingOptions.DefaultMaxCallsInFlight), isOfFeature: true);
 }

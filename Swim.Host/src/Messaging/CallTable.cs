@@ -7,14 +7,15 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
 {
     private readonly Allowance _application = new(state.Options.MaxCallsInFlight, isOfFeature: false);
 
-    // It is for the calls of features that this member only asks, such as the dashboard pages of others.
+    // The allowance for calls to features that this member calls but does not subscribe to, such as the dashboard pages of other members.
     private readonly Allowance _otherFeatures = Allowance.ForFeature(state.Options);
 
-    // Replies do not wait for room, because their callers may be what holds up the channel. Beyond this they are replaced by an error.
+    // The size of an outbox, in bytes, beyond which a reply is replaced by an error. Replies do not wait for room, because their callers may be what
+    // blocks the channel.
     public long ReplyLimit =>
         (long)state.Options.BufferBytes + state.Options.MaxWaitingBytes + MessagingOptions.MaxPayloadBytes;
 
-    // R20.12: the calls and replies of features may fill an outbox further than those of the application.
+    // R20.12: the higher limit of an outbox for the calls and replies of features, so that the application cannot block them.
     public long FeatureLimit => ReplyLimit + MessagingOptions.MaxPayloadBytes;
 
     /// <summary>Sends the reply to a call, unless the call has ended.</summary>
@@ -72,7 +73,7 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
         Backpressure.Release(call);
     }
 
-    /// <summary>Keeps a call from being handled if it has not arrived yet, and otherwise aborts its handler.</summary>
+    /// <summary>Withdraws a call. The call is not handled if it has not arrived yet, and otherwise its handler is aborted.</summary>
     public void WithdrawCall(Transmission call)
     {
         if (call is { HasEnded: false, Sent: var (channel, number) })
@@ -86,9 +87,10 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
         }
     }
 
+    /// <summary>Fails all calls of this process that wait for a reply on a channel.</summary>
     /// <param name="channel">The channel whose calls fail.</param>
-    /// <param name="reason">What the other process has done.</param>
-    /// <param name="isUnhandled">Whether it has handled none of them. A farewell proves that, because it follows all replies.</param>
+    /// <param name="reason">What the other process has done, for the text of the error.</param>
+    /// <param name="isUnhandled">Whether the other process has handled none of the calls. A farewell proves that, because it follows all replies.</param>
     public void FailCalls(PeerChannel channel, string reason, bool isUnhandled = false)
     {
         foreach (var call in channel.OwnCalls.Values.ToList())
@@ -100,12 +102,12 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Ends the calls in both directions.</summary>
+    /// <summary>Fails the outgoing calls of a channel, and aborts its incoming calls.</summary>
     public void AbortCalls(PeerChannel channel)
     {
         FailCalls(channel, "is down or has stopped");
 
-        // The caller may be well and still wait, if only this end took it for gone.
+        // The callers get a reply, because the other process may still be running and waiting, if only this end considered it gone.
         AbortIncomingCalls(
             channel,
             "It was cancelled, because its member had lost contact with the caller."u8
@@ -135,7 +137,7 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
             return false;
         }
 
-        // The caller gets the farewell, which ends its call.
+        // No reply is needed, because the caller will receive the farewell, which ends its call.
         if (channel.HasSaidFarewell)
         {
             return true;

@@ -9,7 +9,7 @@ internal static class MessageBounds
 {
     public const int MaxReasonLength = 1024;
 
-    /// <summary>What a queued message costs beside its payload, so that empty messages count toward limits too.</summary>
+    /// <summary>The bytes that a queued message counts in addition to its payload, so that empty messages count toward limits too.</summary>
     public const int Overhead = 64;
 
     public static void RequireMessageName(string name, string field)

@@ -4,15 +4,15 @@ using System.Text;
 namespace Swim.Host;
 
 /// <summary>
-/// Carries the context of an <see cref="Activity"/> in a message. Baggage passes through the application's propagator, as it does for HTTP,
-/// so an application that has turned it off there sends none here.
+/// Carries the context of an <see cref="Activity"/> in a message. Baggage passes through the application's propagator, as it does for HTTP, so an
+/// application whose propagator omits baggage sends no baggage in messages either.
 /// </summary>
 internal static class MessageTracing
 {
-    // The second is the name that the propagator of .NET 9 and earlier writes.
+    // The header names of baggage. The propagator of .NET 9 and earlier writes the second name.
     private static readonly string[] BaggageFields = ["baggage", "Correlation-Context"];
 
-    /// <summary>The headers for a message that is sent now. A text that is too long is left out.</summary>
+    /// <summary>Returns the trace headers for a message that is sent now. A trace state or baggage that is too long is left out.</summary>
     public static TraceHeaders Current(bool withBaggage) =>
         Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id } activity
             ? new(id, Within(TraceHeaders.MaxSize, activity.TraceStateString))
@@ -28,7 +28,7 @@ internal static class MessageTracing
         var span = telemetry.StartProcessing(message.Name, isCall, message.TraceContext);
         var baggage = message.Baggage;
 
-        // Baggage does not depend on tracing, so it gets an activity that nothing records if no listener wants a span.
+        // Baggage must work without tracing, so an unrecorded activity carries the baggage if no listener wants a span.
         if (span is null && baggage.Count > 0)
         {
             span = new Activity($"process {message.Name}").SetParentId(message.Trace.Parent).Start();

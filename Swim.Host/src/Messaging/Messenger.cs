@@ -3,19 +3,20 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host;
 
 /// <summary>
-/// Direct messages, calls and topics (R20), without sockets, clocks or threads. Bytes, time and requests are arguments. This class passes on
-/// time and the changes of membership, and its parts reach each other through it.
+/// The logic of direct messages, calls and topics (R20), without sockets, clocks or threads. Bytes, time and requests are arguments. This class
+/// passes time and the changes of membership on to its parts, which reach each other through this class. A channel is the ordered stream between two
+/// processes. It carries records, such as messages, replies and acknowledgements, which are batched into frames.
 /// <para>
-/// <b>The way of a message.</b> <see cref="Transmissions"/> finds the receiver, or <see cref="Publications"/> the subscribers.
-/// <see cref="Backpressure"/> makes the message wait for room, and <see cref="RecordWriter"/> puts it into the outbox of a channel and later
-/// into a frame. At the other end <see cref="RecordReader"/> gives it to <see cref="Subscriptions"/>, or to <see cref="CallTable"/> if it is
-/// a call or a reply. <see cref="QueueCredit"/> asks the senders to a full queue to wait. <see cref="OwnOffer"/> announces the names in use.
+/// <b>The path of a message.</b> <see cref="Transmissions"/> finds the receiver, or <see cref="Publications"/> finds the subscribers.
+/// <see cref="Backpressure"/> makes the message wait for room, and <see cref="RecordWriter"/> puts it into the outbox of a channel and later into a
+/// frame. At the other end <see cref="RecordReader"/> gives the message to <see cref="Subscriptions"/>, or to <see cref="CallTable"/> if it is a call
+/// or a reply. <see cref="QueueCredit"/> asks senders to wait while a queue is full. <see cref="OwnOffer"/> announces the names in use.
 /// </para>
 /// <para>
-/// <b>The life of a channel.</b> <see cref="ChannelDialer"/> connects, <see cref="Handshakes"/> resumes the channel, <see cref="Heartbeats"/>
-/// keeps the connection alive, and <see cref="ConnectionTable"/> closes it. <see cref="EndEvidence"/> then collects the signs of an end.
-/// <see cref="ChannelTable"/> decides when the other process has vanished, and has <see cref="MessageLosses"/> give up its messages.
-/// <see cref="GracefulStop"/> says farewell.
+/// <b>The life of a channel.</b> <see cref="ChannelDialer"/> connects, <see cref="Handshakes"/> resumes the channel, <see cref="Heartbeats"/> keeps
+/// the connection alive, and <see cref="ConnectionTable"/> closes it. <see cref="EndEvidence"/> then collects evidence that the other process has
+/// ended. <see cref="ChannelTable"/> decides when that process has vanished, and has <see cref="MessageLosses"/> drop the messages for it.
+/// <see cref="GracefulStop"/> announces this process's shutdown with a farewell record.
 /// </para>
 /// <para>
 /// <b>State.</b> Each part owns its private tables. The state of one channel is in a <see cref="PeerChannel"/> with its <see cref="Outbox"/>,
@@ -25,14 +26,14 @@ namespace Swim.Host;
 /// </para>
 /// <para>
 /// <b>Threads.</b> The driver makes each call under one lock, on the thread of a caller, of the sockets, of the timer or of its serial queue.
-/// No call waits, and no effect calls back at once. But a record for this process itself is read within the call that appends it.
+/// No call blocks, and no effect calls back synchronously. But a record for this process itself is read within the call that appends it.
 /// <see cref="MessengerFeed"/> and <see cref="EndWatch"/> run in the member's loop and only post here, so a flood of messages delays no probe.
 /// </para>
 /// <para><b>Invariants.</b></para>
 /// <list type="bullet">
-/// <item>A channel has at most one connection whose records count, and at most one trial beside it (R20.2, R20.14).</item>
+/// <item>A channel has at most one current connection, and at most one trial connection beside it (R20.2, R20.14).</item>
 /// <item>A record keeps its place in the outbox until it is acknowledged or the channel is forgotten. It may only be replaced (R20.3).</item>
-/// <item>A send or a publish that is given up in an outbox is replaced by a gap (R20.6).</item>
+/// <item>A send or a publish that is dropped from an outbox is replaced by a gap, which tells the receiver of the loss (R20.6).</item>
 /// </list>
 /// </summary>
 internal sealed class Messenger
@@ -101,17 +102,18 @@ internal sealed class Messenger
 
     public GracefulStop Stopping { get; }
 
-    /// <summary>When to call <see cref="Tick"/>. Any call may bring it forward.</summary>
+    /// <summary>When to call <see cref="Tick"/>. Any call of the messenger may make this time earlier.</summary>
     public long DueAt => _state.DueAt;
 
     public bool IsClosed => _state.IsClosed;
 
     public bool HasJoined => _state.HasJoined;
 
-    /// <summary>Must precede every other call.</summary>
+    /// <summary>Sets the messenger's clock. This call must precede every other call.</summary>
     public void SetTime(Moment now)
     {
-        // After a jump of the clock this may be a copy of the process, resumed from a snapshot, which would use nonces again (R18.2).
+        // Encrypted connections are closed after a jump of the clock, because this process may have been restored from a snapshot, and would then
+        // reuse nonces (R18.2).
         if (_state.Clock.Set(now))
         {
             Connections.CloseWhere(connection => connection.Key is not null);
@@ -165,7 +167,7 @@ internal sealed class Messenger
         Transmissions.RouteWaiting();
     }
 
-    /// <summary>The member knows the offers of the others, so what waited for that can go.</summary>
+    /// <summary>Handles the member's join. The offers of the other members are now known, so the messages that waited for the join are routed.</summary>
     public void Joined()
     {
         _state.HasJoined = true;
@@ -184,14 +186,14 @@ internal sealed class Messenger
         Stopping.CheckStopped();
     }
 
-    /// <summary>To the others a new identity is a new process, so all channels begin anew.</summary>
+    /// <summary>Discards all channels and starts under a new identity, because the other members see a new identity as a new process.</summary>
     private void BeginAs(OwnFacts facts)
     {
         Connections.CloseWhere(_ => true);
 
         foreach (var peer in _state.Peers.All.Where(peer => peer.Channel is not null).ToList())
         {
-            // In this order, because the end of its own feeds makes this process a source of its own subscriptions again.
+            // The order matters, because ending the topics that this process sends to itself makes it a source of its own subscriptions again.
             Publications.EndFeeds(peer.Channel!);
             Channels.Vanish(peer.Channel!);
             Channels.GiveUp(peer.Channel!, "this member took a new identity");

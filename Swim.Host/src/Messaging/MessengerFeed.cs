@@ -2,11 +2,11 @@ namespace Swim.Host;
 
 /// <summary>What a <see cref="Messenger"/> needs to know of its own member.</summary>
 /// <param name="Identity">The identity of the member.</param>
-/// <param name="Credentials">Its cluster names and keys.</param>
-/// <param name="ProbePeriod">Its probe period, by which the time that gossip takes is judged.</param>
-/// <param name="HasPort">Whether it listens for TCP connections.</param>
+/// <param name="Credentials">The member's cluster names and keys.</param>
+/// <param name="ProbePeriod">The member's probe period, from which the duration of gossip is estimated.</param>
+/// <param name="HasPort">Whether the member listens for TCP connections.</param>
 /// <param name="Networks">The addresses that other processes may have (R18.6).</param>
-/// <param name="MaxPacketSize">The longest packet that it may send as a datagram.</param>
+/// <param name="MaxPacketSize">The longest packet that the member may send as a datagram.</param>
 internal sealed record OwnFacts(
     NodeIdentity Identity,
     string? Name,
@@ -18,13 +18,13 @@ internal sealed record OwnFacts(
 );
 
 /// <summary>
-/// Tells the <see cref="Messenger"/> of a member what membership knows, and publishes its offer. It only posts to the messenger, so the
-/// member never waits for messages (R20.9). It does nothing until messages are first used.
+/// Tells the <see cref="Messenger"/> of a member what membership knows, and publishes the messenger's offer, the list of its message names. This
+/// class only posts to the messenger, so the member never waits for messages (R20.9). It does nothing until messages are first used.
 /// </summary>
-/// <param name="post">Has the messenger do something later, in the order of the calls.</param>
+/// <param name="post">Queues an action for the messenger. The actions run in order.</param>
 internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger>> post) : Feature
 {
-    // Further segments are dropped, and their senders repeat them.
+    // The most received segments that may wait for the messenger. Further segments are dropped, and their senders retransmit them.
     private const int MaxWaitingSegments = 1024;
 
     private OwnFacts? _told;
@@ -34,8 +34,8 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
     private volatile SwimSnapshot<NodeIdentity>? _snapshotAtJoin;
 
     /// <summary>
-    /// What the member knew when it posted that it has joined, until the messenger has taken that post; otherwise null. The messages that
-    /// wait for the join are routed by this knowledge. Any thread may read it.
+    /// The member's snapshot at its join, until the messenger has handled the join; otherwise null. The messages that wait for the join are routed by
+    /// this snapshot. Any thread may read this property.
     /// </summary>
     public SwimSnapshot<NodeIdentity>? SnapshotAtJoin => _snapshotAtJoin;
 
@@ -57,7 +57,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
 
         TellOwnFacts();
 
-        // The snapshot never changes, so the messenger can read it in its own time.
+        // The snapshot is immutable, so the messenger can read it later.
         var snapshot = member.Snapshot;
         post(messenger =>
         {
@@ -88,7 +88,9 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
         DueAt = 0;
     }
 
-    /// <summary>Whether this is the offer that was published last, or no offer is ever published. Any thread may call it.</summary>
+    /// <summary>
+    /// Whether the given offer is the one that was published last, or this member publishes no offers at all. Any thread may call this method.
+    /// </summary>
     public bool HasPublished(MemberOffer? offer) =>
         ReferenceEquals(offer, _published) || !member.Options.Streams;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
-/// <summary>What all parts of a <see cref="Messenger"/> share: its options, its clock, the known processes, and how far its life has come.</summary>
+/// <summary>What all parts of a <see cref="Messenger"/> share: the options, the clock, the known processes, and whether it has joined or is stopping.</summary>
 internal sealed class MessengerState(
     MessagingOptions options,
     IMessengerEffects effects,
@@ -11,7 +11,7 @@ internal sealed class MessengerState(
     DateTimeOffset startedAt
 )
 {
-    // Deadlines are rounded up to this, so that many of them share one tick.
+    // Deadlines are rounded up to a multiple of this interval, so that many deadlines share one tick.
     private const long Resolution = 10 * TimeSpan.TicksPerMillisecond;
 
     public MessagingOptions Options => options;

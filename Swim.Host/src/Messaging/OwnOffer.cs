@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The capabilities, subscriptions and topics that this member announces in its metadata (R20.1).</summary>
+/// <summary>This member's offer: the capabilities, subscriptions and published topics that it announces in its metadata (R20.1).</summary>
 internal sealed class OwnOffer(Messenger messenger, MessengerState state)
 {
     private readonly HashSet<string> _capabilities = new(StringComparer.Ordinal) { MemberOffer.Channels };

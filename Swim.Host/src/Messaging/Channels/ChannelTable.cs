@@ -1,17 +1,21 @@
 namespace Swim.Host;
 
-/// <summary>The channels to other processes. It follows how far each process is gone, and takes the steps that follow from that (R20.6).</summary>
+/// <summary>
+/// The channels to other processes. A channel is the ordered stream of messages between two processes, and outlasts its connections. This class
+/// tracks the <see cref="Presence"/> of each process, and acts on its changes (R20.6).
+/// </summary>
 internal sealed class ChannelTable(Messenger messenger, MessengerState state)
 {
     private const int MaxBlockedNames = 5;
 
-    // A few records are always on their way, such as the calls that ask for reports, so they are no backlog.
+    // How many messages may be unacknowledged without counting as a backlog. A few are always in flight, such as the calls that ask for reports.
     private const int UsualInFlight = 8;
 
-    // The channels that have a connection or wait for a time. A tick looks at no others.
+    // The channels that have a connection or wait for a deadline. A tick reviews only these channels.
     private readonly HashSet<PeerChannel> _watched = [];
 
-    // It begins with the time, in case a clock that was set back gives two processes one identity.
+    // The last epoch, a number that tells a channel from earlier channels to the same process. Epochs start from the current time, in case a clock
+    // that was set back gives two processes one identity.
     private ulong _lastEpoch = (ulong)state.Clock.GetUtcNow().UtcTicks;
 
     public IReadOnlyCollection<PeerChannel> Watched => _watched;
@@ -19,7 +23,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
     /// <summary>The bytes that other members have not acknowledged.</summary>
     public long BufferedBytes => _watched.Sum(channel => channel.Outbox.Bytes);
 
-    // It scans the cluster, so no message may need it.
+    // All channels. This property scans the whole cluster, so it must not be used once per message.
     public List<PeerChannel> All => [.. state.Peers.All.Select(peer => peer.Channel).OfType<PeerChannel>()];
 
     /// <summary>Whether messages for a process are accepted, because it is an active member or still connected.</summary>
@@ -41,7 +45,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
     public PeerChannel ChannelTo(Peer peer) =>
         peer.Channel ??= new PeerChannel(peer, ++_lastEpoch, isLocal: peer == state.Self, state.Now);
 
-    /// <summary>Takes the steps that the state of a channel calls for, and notes when to look at it again.</summary>
+    /// <summary>Updates the presence of a channel, says farewell or dials if needed, and decides whether ticks keep reviewing the channel.</summary>
     public void Review(PeerChannel channel)
     {
         if (channel.IsLocal || state.IsClosed || channel.Peer.Channel != channel)
@@ -111,7 +115,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
     public List<PeerBacklog> ReadBacklogs() =>
         [.. _watched.Select(BacklogOf).Where(one => one.IsFull || one.Messages > UsualInFlight)];
 
-    /// <summary>Dials for a channel that has new work and no open connection. Ticks then watch it, so that a failed dial is repeated.</summary>
+    /// <summary>Dials for a channel that has new work and no open connection. Ticks then review the channel, so that a failed dial is repeated.</summary>
     public void Reconnect(PeerChannel channel)
     {
         if (channel.Presence == Presence.Present && !state.IsClosed)
@@ -121,7 +125,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>R20.6: moves a channel through the stages of <see cref="Presence"/>, or back to the first.</summary>
+    /// <summary>R20.6: moves a channel through the stages of <see cref="Presence"/>, or back to <see cref="Presence.Present"/>.</summary>
     private void UpdatePresence(PeerChannel channel)
     {
         var standing = channel.Peer.Standing;
@@ -154,7 +158,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
             Vanish(channel);
         }
 
-        // After its farewell a process still acknowledges what it gets, until it closes the connection.
+        // A connected process is not given up, because after its farewell it still acknowledges records until it closes the connection.
         if (channel.Presence == Presence.Vanished && state.Now >= giveUpAt && !channel.IsConnected)
         {
             GiveUp(channel, isFinal ? "it has stopped" : "it was down for longer than ResumeTime");

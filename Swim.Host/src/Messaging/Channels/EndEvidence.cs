@@ -12,7 +12,7 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
             var channel => channel.Signs.Verdict,
         };
 
-    /// <summary>The socket failed, or the other end closed it.</summary>
+    /// <summary>Handles a socket that has failed, or that the other end has closed.</summary>
     public void Disconnected(ChannelConnection connection, SocketEnd end)
     {
         if (connection is { Stage: ConnectionStage.Open, Channel: { } open })
@@ -33,7 +33,7 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
         messenger.Stopping.CheckStopped();
     }
 
-    /// <summary>Takes the verdict that <see cref="IMessengerEffects.Examine"/> has asked for, or a later one.</summary>
+    /// <summary>Handles the verdict that <see cref="IMessengerEffects.Examine"/> has asked for, or a later verdict on the same closure.</summary>
     public void Examined(Closure closure, Fate verdict)
     {
         var channel = state.Peers.Find(closure.Process)?.Channel;
@@ -51,7 +51,10 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
         messenger.Channels.Review(channel);
     }
 
-    /// <summary>A member that has left is not dialled, so its port is checked after any sign of TCP. It may still be finishing its requests.</summary>
+    /// <summary>
+    /// Requests a check of the port of a member that has left, after its connection was closed or refused. No dial would show its end, because such a
+    /// member is not dialled. The member may still be finishing its requests.
+    /// </summary>
     public void ExamineIfLeft(PeerChannel channel)
     {
         if (
@@ -63,14 +66,17 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>One dial shows whether the process has ended. A connection that was closed for being idle must not be opened again.</summary>
+    /// <summary>
+    /// Whether a channel should dial once to find out if the process that closed its connection has ended. A connection that was closed for being
+    /// idle must not be opened again.
+    /// </summary>
     public bool IsClosureUnexplained(PeerChannel channel) =>
         channel is { Signs.Closure: not null, Dials.HasFailed: false }
         && state.Now - channel.UsedAt < ConnectionTable.IdleTimeout / 2;
 
     public void HandshakeFailed(PeerChannel channel, SocketEnd end)
     {
-        // Where only datagrams have passed, TCP is refused whether the process runs or not.
+        // If the last connection used datagrams, a refusal proves nothing, because TCP may be refused whether the process runs or not.
         var wasRefused = end == SocketEnd.Refused && !channel.Dials.HasUsedDatagrams;
 
         if (wasRefused)
@@ -78,8 +84,8 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
             channel.Signs.Refused();
         }
 
-        // A sidecar accepts the connection and then closes it, so any failure is a reason to look. The calls wait for the verdict, because
-        // their errors say whether the process has ended.
+        // Any failure is a reason to check the port, because a sidecar accepts the connection and then closes it. The calls wait for the verdict,
+        // because their errors say whether the process has ended.
         if (channel.Signs is { Closure: { } closure, Verdict: Fate.Unknown } && !state.IsStopping)
         {
             state.Effects.Examine(closure);
@@ -89,7 +95,7 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
             messenger.Calls.FailCalls(channel, "refuses connections");
         }
 
-        // A member that has left is told of no further changes, so it would wait for this process until its time is up.
+        // A stopping member treats a refusal as final. It learns of no further changes of membership, so it would otherwise wait until its timeout.
         if (wasRefused && state.IsStopping)
         {
             channel.Signs.Stopped();

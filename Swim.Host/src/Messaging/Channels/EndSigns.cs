@@ -1,28 +1,28 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R20.11: the signs that the process at the other end of one channel has ended. <see cref="EndEvidence"/> acts on them.
+/// R20.11: the evidence that the process at the other end of one channel has ended. <see cref="EndEvidence"/> acts on this state.
 /// <list type="bullet">
 /// <item>A verdict other than Unknown belongs to the present <see cref="Closure"/>, so a late verdict on an earlier closure is ignored.</item>
 /// <item>No verdict replaces Heard. Any other verdict may be replaced, because a packet refutes an end.</item>
-/// <item>A closure or a refusal alone is no end, because sidecars and firewalls give the same signs.</item>
-/// <item>An open connection clears all signs except <see cref="HasStopped"/>, which is final.</item>
+/// <item>A closure or a refusal alone does not prove an end, because sidecars and firewalls cause closures and refusals too.</item>
+/// <item>An open connection clears all evidence except <see cref="HasStopped"/>, which is final.</item>
 /// </list>
 /// </summary>
 internal sealed class EndSigns(NodeIdentity process)
 {
     private Closure? _checkedAfterLeaving;
 
-    /// <summary>How the other machine has closed the last open connection; null if it has not, or a timeout here has.</summary>
+    /// <summary>How the other machine closed the last open connection; null if it has not closed it, or if a timeout at this end closed it.</summary>
     public Closure? Closure { get; private set; }
 
     /// <summary>What <see cref="EndWatch"/> has found out since the closure.</summary>
     public Fate Verdict { get; private set; }
 
-    /// <summary>Whether the other machine has refused a connection since the last open one.</summary>
+    /// <summary>Whether the other machine has refused a connection since a connection was last open.</summary>
     public bool WasRefused { get; private set; }
 
-    /// <summary>Whether the last handshake was ended by the other end after its greeting, as one at its MaxConnections does.</summary>
+    /// <summary>Whether the other end ended the last handshake after its greeting, as a member does that has reached its MaxConnections.</summary>
     public bool WasTurnedAway { get; private set; }
 
     /// <summary>Whether the process is known to have stopped, whatever membership says.</summary>
@@ -38,7 +38,7 @@ internal sealed class EndSigns(NodeIdentity process)
         WasTurnedAway = false;
     }
 
-    /// <summary>The socket of the open connection has ended. This happens at most once after each <see cref="ConnectionOpened"/>.</summary>
+    /// <summary>Records that the socket of the open connection has ended. This happens at most once after each <see cref="ConnectionOpened"/>.</summary>
     public void ConnectionEnded(SocketEnd end)
     {
         var isByPeer = end is SocketEnd.Closed or SocketEnd.Reset;
@@ -51,7 +51,7 @@ internal sealed class EndSigns(NodeIdentity process)
 
     public void Stopped() => HasStopped = true;
 
-    /// <summary>Returns false if the verdict is on another closure than the present one.</summary>
+    /// <summary>Stores a verdict. Returns false, and ignores the verdict, if it belongs to another closure than the present one.</summary>
     public bool TryApplyVerdict(Closure closure, Fate verdict)
     {
         if (closure != Closure)
@@ -59,7 +59,7 @@ internal sealed class EndSigns(NodeIdentity process)
             return false;
         }
 
-        // A request that was under way when the process was heard has begun a new inquiry, which does not know of that.
+        // Heard is kept, because a request that was in flight when the process was heard has begun a new inquiry, which does not know of the packet.
         Verdict = Verdict == Fate.Heard ? Fate.Heard : verdict;
         return true;
     }

@@ -3,20 +3,23 @@ namespace Swim.Host;
 /// <summary>What the evidence says about a process (R20.11).</summary>
 internal enum Fate
 {
-    /// <summary>It may be running, or may have ended.</summary>
+    /// <summary>The process may be running, or may have ended.</summary>
     Unknown,
 
-    /// <summary>It is running, because it is connected or has sent a packet since its connection was closed.</summary>
+    /// <summary>The process is running, because it is connected or has sent a packet since its connection was closed.</summary>
     Heard,
 
-    /// <summary>It seems to have ended, but so might every process, because a firewall may reject all packets of this member.</summary>
+    /// <summary>The process seems to have ended, but a firewall that rejects all packets of this member would look the same.</summary>
     Rejected,
     Ended,
 }
 
-/// <summary>The other machine has closed an open connection. Each such event is its own object, so a late verdict fits no other.</summary>
+/// <summary>
+/// The event that the other machine has closed an open connection. Each event is a separate object, so that a late verdict cannot be applied to
+/// another closure.
+/// </summary>
 /// <param name="process">The process at the other end.</param>
-/// <param name="wasReset">Whether the connection was reset, and not closed in order. A firewall can only reset it.</param>
+/// <param name="wasReset">Whether the connection was reset, and not closed gracefully. A firewall can only reset a connection.</param>
 internal sealed class Closure(NodeIdentity process, bool wasReset)
 {
     public NodeIdentity Process => process;
@@ -24,29 +27,29 @@ internal sealed class Closure(NodeIdentity process, bool wasReset)
 }
 
 /// <summary>
-/// R20.11: finds out whether a process has ended, after its connection was closed and the next one has failed.
+/// R20.11: finds out whether a process has ended, after its connection was closed and the next connection has failed.
 /// <para>
-/// TCP alone cannot tell, because a sidecar that restarts and a firewall that resets look like a crash. So this class asks the machine
-/// whether the member's UDP port is closed, and listens for the member's packets. A firewall around this member can forge the closed port
-/// too, but then for all others alike. So after a reset the port counts only after contact with a third member.
+/// TCP alone cannot tell, because a sidecar that restarts and a firewall that resets look like a crash. So this class checks whether the process's
+/// UDP port is closed, and listens for the process's packets. A firewall around this member can fake a closed port too, but would do so for all other
+/// members alike. So after a reset, a closed port counts only after contact with a third member.
 /// </para>
 /// </summary>
-/// <param name="post">Has the messenger do something later, in the order of the calls.</param>
+/// <param name="post">Queues an action for the messenger. The actions run in order.</param>
 internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> post) : Feature
 {
-    // A packet that arrives this soon may have been sent before the connection was closed.
+    // How long after a closure packets are ignored, because they may have been sent before the connection was closed.
     private static readonly TimeSpan FlightTime = TimeSpan.FromMilliseconds(250);
 
-    // The rules of a firewall may reach the machines one after the other.
+    // How long new firewall rules may take to reach all machines.
     private static readonly TimeSpan RolloutTime = TimeSpan.FromSeconds(10);
 
-    // The key is the address, so that a new process there replaces the inquiry into the old one.
+    // The key is the address, so that an inquiry into a new process at that address replaces the inquiry into the old process.
     private readonly Dictionary<NodeIdentity, Inquiry> _inquiries = [];
 
     // The inquiries into a reset that still wait for contact with a third member.
     private readonly List<Inquiry> _lackingContact = [];
 
-    // Until then, the last process whose connection was reset may be running behind a firewall.
+    // The last process whose connection was reset, and the time until which it is assumed to be possibly running behind a firewall.
     private (NodeIdentity Process, long Until) _lastReset;
 
     /// <summary>Checks the port of a process. The messenger always gets a verdict, because its calls wait for one.</summary>
@@ -70,7 +73,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
             return;
         }
 
-        // A new process at the address is no sign of life of the old one.
+        // The whole identity must match, because a packet of a new process at the address does not show that the old process runs.
         if (
             _inquiries.TryGetValue(AddressOf(sender), out var refuted)
             && refuted.Closure.Process == sender
@@ -160,7 +163,9 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         }
     }
 
-    /// <summary>There has been contact with a third member. The firewall may have been opened meanwhile, so what the port said or was asked before does not count.</summary>
+    /// <summary>
+    /// Checks the port again after contact with a third member. Earlier checks do not count, because the firewall may have been opened since.
+    /// </summary>
     private void CheckAgain(Inquiry inquiry)
     {
         if (inquiry.Fate == Fate.Rejected || inquiry is { Fate: Fate.Unknown, WasChecked: true })
@@ -170,7 +175,8 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         }
     }
 
-    /// <param name="attempts">How many checks may follow each other. A machine that limits its ICMP errors can leave a whole one unanswered.</param>
+    /// <summary>Checks the UDP port of the process, and reports the verdict to the messenger.</summary>
+    /// <param name="attempts">The most checks in a row. A machine that rate-limits its ICMP errors can leave a whole check unanswered.</param>
     private void Check(Inquiry inquiry, int attempts = 2)
     {
         var hadContact = !_lackingContact.Contains(inquiry);
@@ -179,7 +185,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
 
         void Checked(PortVerdict port)
         {
-            // There was contact with a third member during this check, and so a later check has begun.
+            // The result is ignored, because there was contact with a third member during this check, and so a later check has begun.
             if (
                 !hadContact
                 && !_lackingContact.Contains(inquiry)
@@ -190,7 +196,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
                 return;
             }
 
-            // This machine's own firewall has stopped the datagram, and may well reject those of the others too.
+            // This machine's own firewall has blocked the datagram, and may well reject the datagrams of other members too.
             if (port == PortVerdict.Forbidden && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
                 inquiry.Fate = Fate.Rejected;
@@ -210,7 +216,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
                 Check(inquiry, attempts - 1);
             }
 
-            // A firewall cannot close a connection in order, so such an end shows that none surrounds this member.
+            // A firewall cannot close a connection gracefully, so such an end shows that no firewall isolates this member.
             if (inquiry is { Fate: Fate.Ended, Closure.WasReset: false })
             {
                 NoteContact([.. _lackingContact]);
@@ -232,7 +238,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     {
         public Closure Closure => closure;
 
-        /// <summary>From when a packet is known to have been sent after the closure.</summary>
+        /// <summary>The time from which an arriving packet is known to have been sent after the closure.</summary>
         public long ListensFrom => listensFrom;
 
         public Fate Fate { get; set; }

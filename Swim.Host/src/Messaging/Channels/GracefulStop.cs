@@ -1,16 +1,16 @@
 namespace Swim.Host;
 
-/// <summary>Delivers what was accepted, and says farewell (R20.8).</summary>
+/// <summary>Stops the messenger gracefully: delivers the accepted messages, and sends a farewell, the record that announces a shutdown (R20.8).</summary>
 internal sealed class GracefulStop(Messenger messenger, MessengerState state)
 {
     private Action? _stopped;
     private long _hurryAt = MemberClock.Never;
 
     /// <summary>
-    /// R20.8: accepts no further message, and says farewell on each channel after its last message and reply. It calls back when
-    /// all that can be reached have acknowledged. The caller then calls <see cref="Close"/>, or earlier if its time is up.
+    /// R20.8: accepts no further message, and says farewell on each channel after its last message and reply. Calls <c>stopped</c> when all reachable
+    /// processes have acknowledged. The caller then calls <see cref="Close"/>, or does so earlier if its own timeout passes.
     /// </summary>
-    /// <param name="timeout">How long calls and waiting messages may hold up the farewell.</param>
+    /// <param name="timeout">How long calls and waiting messages may delay the farewell.</param>
     public void Stop(TimeSpan timeout, Action stopped)
     {
         _stopped += stopped;
@@ -20,7 +20,7 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
 
         foreach (var transmission in messenger.Transmissions.Unrouted)
         {
-            // The join will never end, so a publish that waits for it goes to the subscribers that are known.
+            // The join will never complete, so a publish that waits for the join goes to the subscribers that are known.
             if (
                 transmission.Kind == RecordKind.Published
                 && messenger.Publications.HasSubscribers(transmission.Name)
@@ -42,7 +42,7 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
         CheckStopped();
     }
 
-    /// <summary>Ends all that is under way. Subscribers can still read what they have received.</summary>
+    /// <summary>Ends all transmissions, calls, subscriptions and connections. Subscribers can still read what they have received.</summary>
     public void Close()
     {
         if (state.IsClosed)
@@ -76,7 +76,9 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
     public static ObjectDisposedException StoppedError() =>
         new(nameof(SwimNode), "The member has stopped, and sends no more messages.");
 
-    /// <summary>Ends the calls and waits that hold up a farewell, while there is still time to send it.</summary>
+    /// <summary>
+    /// After the timeout of the stop, ends the calls and waiting messages that delay a farewell, while there is still time to send the farewell.
+    /// </summary>
     public void HurryIfLate()
     {
         if (state.Now < _hurryAt)

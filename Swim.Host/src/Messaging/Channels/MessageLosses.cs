@@ -1,11 +1,14 @@
 namespace Swim.Host;
 
-/// <summary>Gives up messages that were accepted. None is dropped without a gap for its receiver and a count for the operator (R20.6).</summary>
+/// <summary>
+/// Drops accepted messages that cannot be delivered. For each dropped message, the receiver gets a gap, which is a mark that messages are missing,
+/// and the operator gets a count (R20.6).
+/// </summary>
 internal sealed class MessageLosses(MessengerState state)
 {
     /// <summary>
-    /// Replaces each message in an outbox by a gap of one, under the same number. If the process comes back, it says how many records it
-    /// has, and so gets a gap for exactly the messages that it lacks.
+    /// Replaces each message in an outbox by a gap of one message, under the same sequence number. If the other process comes back, it reports how
+    /// many records it has received, and so gets a gap for exactly the messages that it lacks.
     /// </summary>
     public void DropMessages(PeerChannel channel, string reason)
     {
@@ -22,7 +25,7 @@ internal sealed class MessageLosses(MessengerState state)
                 outbox.Replace(number, ChannelRecords.Gap(name, 1));
                 sent += kind == RecordKind.Sent ? 1 : 0;
 
-                // A subscriber that has stopped in order misses nothing.
+                // A publish does not count as dropped if its subscriber has stopped gracefully.
                 if (kind == RecordKind.Sent || !channel.HasPeerStopped)
                 {
                     state.Telemetry.Dropped(name);
@@ -63,10 +66,10 @@ internal sealed class MessageLosses(MessengerState state)
         }
     }
 
-    /// <summary>A direct message arrived just after its subscription had ended.</summary>
+    /// <summary>Counts and logs a direct message that arrived just after its subscription had ended.</summary>
     public void ReportUnclaimed(PeerChannel channel, string name)
     {
-        // The name comes from another process, so it must not become the value of an attribute.
+        // The name is left out, because it comes from another process, and so must not become the value of a metric's attribute.
         state.Telemetry.Dropped(null);
 
         if (channel.TryWarnOfUnclaimed(state.Now))

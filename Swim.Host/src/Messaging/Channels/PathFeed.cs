@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>Tells the messenger which paths lose long packets (R16.11).</summary>
-/// <param name="post">Has the messenger do something later, in the order of the calls.</param>
+/// <param name="post">Queues an action for the messenger. The actions run in order.</param>
 internal sealed class PathFeed(HostedMember member, Action<Action<Messenger>> post) : Feature
 {
     public override void Noticed(Finding finding)

@@ -1,30 +1,33 @@
 namespace Swim.Host;
 
-/// <summary>How far a process is gone, as its channel sees it (R20.6).</summary>
+/// <summary>Whether the process at the other end of a channel is present, or which stage its absence has reached (R20.6).</summary>
 internal enum Presence
 {
-    /// <summary>It is an active member, or connected.</summary>
+    /// <summary>The process is an active member, or is connected.</summary>
     Present,
 
-    /// <summary>It has left and is not connected, but may still connect to send its last messages.</summary>
+    /// <summary>The process has left and is not connected, but may still connect to send its last messages.</summary>
     Leaving,
 
-    /// <summary>Subscriptions have the mark, and calls have failed. Its messages are kept, in case it comes back.</summary>
+    /// <summary>
+    /// Subscriptions have been told that the process is gone, and calls to it have failed. The messages for it are kept, in case it comes back.
+    /// </summary>
     Vanished,
 
-    /// <summary>Its messages were replaced by gaps, and it is no subscriber any more.</summary>
+    /// <summary>The messages for the process were replaced by gaps, and the process no longer counts as a subscriber.</summary>
     GivenUp,
 }
 
 /// <summary>
-/// All state between this process and one other. It outlasts connections, and is kept while the other is a known member. Only its own methods
-/// set its properties, and each public collection names the one part that changes it.
+/// All state of the messages between this process and one other process. Messages, replies and control data travel as records, most of which have
+/// sequence numbers. A channel outlasts its connections, and is kept while the other process is a known member. Only the channel's own methods set
+/// its properties, and the comment of each public collection names the one class that changes that collection.
 /// </summary>
-/// <param name="epoch">Tells this state from an earlier one for the same process, which was forgotten.</param>
+/// <param name="epoch">A number that tells this channel from an earlier, forgotten channel to the same process.</param>
 /// <param name="isLocal">Whether the other process is this one, so that records need no connection.</param>
 internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long createdAt)
 {
-    // The names for which the other end asks this one to wait, each with the credit that is left for sends and calls.
+    // The names whose queues at the other end are full, each with its credit: the bytes that sends and calls may still use.
     private Dictionary<string, long> _fullThere = new(StringComparer.Ordinal);
 
     // The baggage that has arrived for the next message, with the trace parent of that message.
@@ -40,7 +43,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     /// <summary>The epoch of the other end; 0 before the first handshake.</summary>
     public ulong PeerEpoch { get; private set; }
 
-    /// <summary>The only connection whose records count. It may still be in its handshake.</summary>
+    /// <summary>The channel's current connection, whose records alone are accepted. It may still be in its handshake.</summary>
     public ChannelConnection? Connection { get; private set; }
 
     public bool IsConnected => Connection?.Stage == ConnectionStage.Open;
@@ -64,22 +67,28 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
 
     public Outbox Outbox { get; } = new();
 
-    /// <summary>Set when the outbox reaches its limit, and cleared when half of it is free.</summary>
+    /// <summary>Whether the outbox is full. Set when the outbox reaches its limit, and cleared when half of it is free.</summary>
     public bool IsOutboxFull { get; private set; }
 
-    /// <summary>The names for which the other end asks this one to wait.</summary>
+    /// <summary>The names whose queues at the other end are full, so that senders at this end must wait.</summary>
     public IReadOnlyCollection<string> FullThere => _fullThere.Keys;
 
-    /// <summary>The names whose senders wait, or have skipped the other end. <see cref="Backpressure"/> changes it.</summary>
+    /// <summary>For each name, the messages that wait for room or have skipped this channel. <see cref="Backpressure"/> changes this collection.</summary>
     public Dictionary<string, Lane> Lanes { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The topics that go to the other end, with the serial numbers of its subscriptions. <see cref="Publications"/> changes it.</summary>
+    /// <summary>
+    /// The topics that are sent to the other end, each with the serial number of its subscription there. <see cref="Publications"/> changes this
+    /// collection.
+    /// </summary>
     public Dictionary<string, uint> Feeds { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The topics that no longer go to the other end, each with the count of its messages at that time. <see cref="Publications"/> changes it.</summary>
+    /// <summary>
+    /// The topics that are no longer sent to the other end, each with its count of published messages when the sending ended.
+    /// <see cref="Publications"/> changes this collection.
+    /// </summary>
     public Dictionary<string, long> EndedFeeds { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The calls of this process that are in the outbox or beyond, by their ids. <see cref="CallTable"/> changes it.</summary>
+    /// <summary>The calls of this process that are in the outbox or await a reply, by their ids. <see cref="CallTable"/> changes this collection.</summary>
     public Dictionary<ulong, Transmission> OwnCalls { get; } = [];
 
     /// <summary>The count of the numbered records that arrived.</summary>
@@ -91,25 +100,31 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     public bool IsStatusDue { get; private set; }
     public bool IsPingDue { get; private set; }
 
-    /// <summary>The names for which this end asks the other to wait, each with the credit that the next status grants. <see cref="QueueCredit"/> changes it.</summary>
+    /// <summary>
+    /// The names whose queues at this end are full, each with the credit, in bytes, that the next status grants to the other end.
+    /// <see cref="QueueCredit"/> changes this collection.
+    /// </summary>
     public Dictionary<string, long> FullHere { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The topics that the other end has begun to send for the current subscriptions of this one. <see cref="Subscriptions"/> changes it.</summary>
+    /// <summary>
+    /// The topics that the other end has begun to send for the current subscriptions of this end. <see cref="Subscriptions"/> changes this
+    /// collection.
+    /// </summary>
     public HashSet<string> Started { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>All that the other end accepted before this time has arrived, or is marked as missing (R20.7).</summary>
+    /// <summary>The time before which every message that the other end accepted has arrived, or is marked as missing (R20.7).</summary>
     public long WholeAsOf { get; private set; }
 
-    /// <summary>The calls of the other process that have not ended, by their ids. <see cref="CallTable"/> changes it.</summary>
+    /// <summary>The calls of the other process that have not ended, by their ids. <see cref="CallTable"/> changes this collection.</summary>
     public Dictionary<ulong, IncomingCall> IncomingCalls { get; } = [];
 
     public bool NeedsConnection =>
         !Outbox.IsEmpty || Feeds.Count > 0 || OwnCalls.Count > 0 || Lanes.Count > 0;
 
-    /// <summary>The bytes that may be sent to a name's full queue; null if that is not full.</summary>
+    /// <summary>Returns the bytes that may still be sent to the full queue of a name; null if the queue is not full.</summary>
     public long? CreditFor(string name) => _fullThere.TryGetValue(name, out var credit) ? credit : null;
 
-    /// <summary>Makes a connection the one whose records count. Returns the one that it replaces, which the caller must close.</summary>
+    /// <summary>Sets the channel's current connection. Returns the previous connection, which the caller must close.</summary>
     public ChannelConnection? Attach(ChannelConnection connection)
     {
         var replaced = Connection;
@@ -125,7 +140,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
 
     public void SetPeerEpoch(ulong peerEpoch) => PeerEpoch = peerEpoch;
 
-    /// <summary>R20.3: the handshake has ended, so a status is due, and all unacknowledged records are sent again.</summary>
+    /// <summary>R20.3: resumes the channel after a handshake. A status becomes due, and all unacknowledged records are sent again.</summary>
     public void Resume(long now)
     {
         Outbox.Rewind();
@@ -135,7 +150,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         RequestPing();
     }
 
-    /// <summary>R20.3: the other end has forgotten the channel, so both directions count from zero, and its requests to wait are void.</summary>
+    /// <summary>R20.3: numbers both directions from zero and discards the other end's requests to wait, because that end has forgotten the channel.</summary>
     public void Renumber()
     {
         Outbox.Renumber();
@@ -170,7 +185,9 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
 
     public void ReopenOutboxIfHalfFree(int bufferBytes) => IsOutboxFull &= Outbox.Bytes > bufferBytes / 2;
 
-    /// <summary>Takes the full names of a status. What is left of earlier credit stays, also a debt from a long message.</summary>
+    /// <summary>
+    /// Stores the full queues that a status reports, with their credit. Unused earlier credit is carried over, as is a debt from a long message.
+    /// </summary>
     public void SetCredit(Dictionary<string, long> granted, int maxCredit) =>
         _fullThere = granted.ToDictionary(
             entry => entry.Key,
@@ -196,7 +213,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
 
     public void RequestStatus() => IsStatusDue = true;
 
-    /// <summary>The next status gets a ping if the other end publishes to this one.</summary>
+    /// <summary>Adds a ping to the next status, if the other end publishes to this end.</summary>
     public void RequestPing() => IsPingDue = Started.Count > 0;
 
     public void NoteStatusSent()
@@ -213,7 +230,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     /// <summary>Adds the kept baggage to the trace of a message that has arrived.</summary>
     public void AddBaggageTo(ref TraceHeaders trace)
     {
-        // The message that the baggage was for may have been replaced by a gap.
+        // The trace parents are compared, because the message that the baggage was for may have been replaced by a gap.
         if (_nextTrace is { } announced)
         {
             trace = announced.Parent == trace.Parent ? trace with { Baggage = announced.Baggage } : trace;
@@ -221,7 +238,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         }
     }
 
-    /// <summary>Returns whether a message without a receiver may be logged now, which is so once a minute.</summary>
+    /// <summary>Returns whether a message without a receiver may be logged now, which is allowed once a minute.</summary>
     public bool TryWarnOfUnclaimed(long now)
     {
         var isDue = now >= _quietUntil;
@@ -230,7 +247,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     }
 }
 
-/// <summary>The messages of one name that wait for room in a channel, and the count of those that have skipped it (R20.5).</summary>
+/// <summary>The messages of one name that wait for room in a channel, and the count of the publishes that have skipped the channel (R20.5).</summary>
 internal sealed class Lane(PeerChannel channel, string name)
 {
     public PeerChannel Channel => channel;
@@ -242,16 +259,16 @@ internal sealed class Lane(PeerChannel channel, string name)
 
     public bool HasGapBehindWaiter => Waiters.Any(waiter => waiter.MissedBehind > 0);
 
-    /// <summary>Since when its waiters have not moved.</summary>
+    /// <summary>When the lane became blocked or last made progress.</summary>
     public long BlockedSince { get; set; }
 
-    /// <summary>Whether a publish waited in vain, and there has been no room since.</summary>
+    /// <summary>Whether a publish has timed out in this lane, and there has been no room since.</summary>
     public bool IsStalled { get; set; }
 
-    /// <summary>Before this time no publish waits here, so that a subscriber that stays slow costs the publisher little.</summary>
+    /// <summary>The time before which no publish waits in this lane, so that a subscriber that stays slow costs the publisher little.</summary>
     public long SkippedUntil { get; set; }
 
-    /// <summary>Counts skipped messages at their place in the order: behind that waiter, or before all.</summary>
+    /// <summary>Counts skipped messages at their place in the order: behind the given waiter, or before all waiters if that is null.</summary>
     public void Miss(LinkedListNode<Waiter>? behind, long count)
     {
         if (behind is null)
@@ -264,7 +281,7 @@ internal sealed class Lane(PeerChannel channel, string name)
         }
     }
 
-    /// <summary>Takes a waiter out of the order. If it is missed, a gap takes its place.</summary>
+    /// <summary>Removes a waiter from the lane. If its message counts as missed, a gap replaces the message.</summary>
     public void Remove(LinkedListNode<Waiter> node, bool isMissed)
     {
         Miss(node.Previous, node.Value.MissedBehind + (isMissed ? 1 : 0));

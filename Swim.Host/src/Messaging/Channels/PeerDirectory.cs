@@ -12,19 +12,22 @@ internal sealed class Peer(NodeIdentity identity)
     public MemberOffer Offer { get; set; } = MemberOffer.None;
     public bool HasKeys { get; set; }
 
-    /// <summary>Whether it has ever had an offer. If it has none now, its tags have taken the room, and it still answers.</summary>
+    /// <summary>
+    /// Whether the peer has ever announced an offer, the list of its message names. If it has no offer now, its tags have filled its metadata, and it
+    /// still answers calls.
+    /// </summary>
     public bool HadOffer { get; set; }
 
-    /// <summary>Whether an offer of it has said that it understands segments (R20.14).</summary>
+    /// <summary>Whether an offer of the peer has said that it understands segments, which carry a connection in datagrams (R20.14).</summary>
     public bool TakesDatagrams { get; set; }
 
-    /// <summary>Whether datagrams are better than TCP, because the path to it loses long packets (R16.11).</summary>
+    /// <summary>Whether datagrams are better than TCP, because the path to the peer loses long packets (R16.11).</summary>
     public bool AvoidsTcp { get; set; }
 
-    /// <summary>The handshakes with it that have begun and run out of time, since the last quick one.</summary>
+    /// <summary>How many handshakes with the peer have begun and timed out since the last quick handshake.</summary>
     public int SlowHandshakes { get; set; }
 
-    /// <summary>Null until the two have something to do with each other.</summary>
+    /// <summary>The channel to the peer; null until one of the two processes needs a channel.</summary>
     public PeerChannel? Channel { get; set; }
 
     public override string ToString() =>

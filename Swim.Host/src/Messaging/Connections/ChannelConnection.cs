@@ -1,57 +1,57 @@
 namespace Swim.Host;
 
-/// <summary>The socket of a <see cref="ChannelConnection"/>. No call waits, and none calls the messenger back at once.</summary>
+/// <summary>The socket of a <see cref="ChannelConnection"/>. No method blocks, or calls the messenger back synchronously.</summary>
 internal interface IChannelSocket
 {
-    /// <summary>Asks to call <see cref="RecordWriter.DequeueOutput"/> and write its bytes, until it returns none.</summary>
+    /// <summary>Asks the socket to call <see cref="RecordWriter.DequeueOutput"/> and write the frames, until no frame is left.</summary>
     void Flush();
 
     void Close();
 }
 
-/// <summary>All that a <see cref="Messenger"/> needs of the world. No call waits, and none calls the messenger back at once.</summary>
+/// <summary>The side effects that a <see cref="Messenger"/> needs. No method blocks, or calls the messenger back synchronously.</summary>
 internal interface IMessengerEffects
 {
     /// <summary>Begins to connect. The result comes in <see cref="Handshakes.Connected"/> or <see cref="EndEvidence.Disconnected"/>.</summary>
     IChannelSocket Connect(ChannelConnection connection, NodeIdentity to);
 
-    /// <summary>Has the member publish this offer in its metadata.</summary>
+    /// <summary>Asks the member to publish this offer, the list of its message names, in its metadata.</summary>
     void Declare(MemberOffer offer);
 
-    /// <summary>Has the member find out whether a process has ended. The verdict comes in <see cref="EndEvidence.Examined"/>.</summary>
+    /// <summary>Asks the member to find out whether a process has ended. The verdict comes in <see cref="EndEvidence.Examined"/>.</summary>
     void Examine(Closure closure);
 
-    /// <summary>Tells the member what a channel has seen of TCP to another one.</summary>
+    /// <summary>Tells the member whether TCP to another member connects, is blocked or is stuck.</summary>
     void NoteTcp(NodeIdentity to, TcpSign sign);
 
-    /// <summary>Has the member send a segment in a datagram.</summary>
+    /// <summary>Asks the member to send a segment in a datagram.</summary>
     void SendSegment(NodeIdentity to, ChannelSegment segment);
 
-    /// <summary>Runs something in a later call of the messenger, after what has been posted to it so far.</summary>
+    /// <summary>Runs an action in a later call of the messenger, after all actions that have been posted so far.</summary>
     void Later(Action action);
 }
 
 /// <summary>How a socket has ended.</summary>
 internal enum SocketEnd
 {
-    /// <summary>The other end has closed the connection in order.</summary>
+    /// <summary>The other end has closed the connection gracefully.</summary>
     Closed,
     Reset,
 
     /// <summary>The other machine has refused to connect.</summary>
     Refused,
 
-    /// <summary>Any other error, such as an unreachable machine. It says nothing about the other process.</summary>
+    /// <summary>Any other error, such as an unreachable machine. Such an error says nothing about the other process.</summary>
     Failed,
 }
 
 /// <summary>The steps of the handshake (R20.2).</summary>
 internal enum ConnectionStage
 {
-    /// <summary>It waits for the greeting of the other end.</summary>
+    /// <summary>The connection waits for the greeting of the other end.</summary>
     Greeting,
 
-    /// <summary>It waits for the Resume record, which proves that the other end has the key.</summary>
+    /// <summary>The connection waits for the Resume record, which proves that the other end has the key.</summary>
     Resuming,
     Open,
     Closed,
@@ -60,24 +60,24 @@ internal enum ConnectionStage
 /// <summary>One connection of a channel, without its socket.</summary>
 internal sealed class ChannelConnection(bool isOwn, long createdAt)
 {
-    /// <summary>Whether this process opened it.</summary>
+    /// <summary>Whether this process opened the connection.</summary>
     public bool IsOwn => isOwn;
 
     public long CreatedAt { get; } = createdAt;
 
-    /// <summary>When its handshake ended; null until then.</summary>
+    /// <summary>When the handshake ended; null until then.</summary>
     public long? OpenedAt { get; set; }
 
     public IChannelSocket Socket { get; set; } = null!;
     public bool UsesDatagrams => Socket is DatagramSocket;
     public ConnectionStage Stage { get; set; }
 
-    /// <summary>Null for a connection of another process until that has proved itself.</summary>
+    /// <summary>The channel of the connection. For an incoming connection, it is null until the other process has completed the handshake.</summary>
     public PeerChannel? Channel { get; set; }
 
     public ChannelGreeting OwnGreeting { get; set; }
 
-    /// <summary>The key of the cluster from which its keys are derived; null if it is plain.</summary>
+    /// <summary>The cluster key from which the connection's keys are derived; null if the connection is not encrypted.</summary>
     public SwimKey? Key { get; set; }
 
     public ChannelFrames Frames { get; } = new();
@@ -87,10 +87,10 @@ internal sealed class ChannelConnection(bool isOwn, long createdAt)
 
     public long HeardAt { get; set; } = createdAt;
 
-    /// <summary>The oldest unacknowledged record at the last heartbeat, and for how many heartbeats it has been that.</summary>
+    /// <summary>The oldest unacknowledged record at the last heartbeat, and for how many heartbeats that record has been the oldest.</summary>
     public (long Record, int Heartbeats) Oldest { get; set; }
 
-    /// <summary>Whether this end has sent a heartbeat with an echo since its own was last due.</summary>
+    /// <summary>Whether this end has sent a heartbeat together with an echo since its regular heartbeat was last due.</summary>
     public bool HasAnsweredWithHeartbeat { get; set; }
 
     /// <summary>Whether the socket was asked to write, and has not run out of bytes since.</summary>

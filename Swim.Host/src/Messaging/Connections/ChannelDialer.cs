@@ -3,13 +3,13 @@ namespace Swim.Host;
 /// <summary>Decides when a channel connects (R20.2), and moves it to datagrams while TCP does not pass or loses long packets (R20.14).</summary>
 internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 {
-    /// <summary>The connections that are tried beside those of their channels.</summary>
+    /// <summary>The number of trials. A trial is a second connection that a channel attempts over the other carrier, TCP or datagrams.</summary>
     public int Trials { get; private set; }
 
     private DatagramPort Port =>
         field ??= new DatagramPort(messenger, state.Effects, state.Clock, state.WakeAt, []);
 
-    /// <summary>A segment has arrived, and its envelope was in order.</summary>
+    /// <summary>Handles a segment, one datagram of a connection, whose envelope has been verified.</summary>
     public void Received(ChannelSegment segment)
     {
         if (state.IsClosed || state.Own is not { HasPort: true })
@@ -31,7 +31,10 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>R20.11: no machine refuses a connection of datagrams, so one whose first Open is unanswered counts as failed. It continues.</summary>
+    /// <summary>
+    /// R20.11: reports a failed handshake for a datagram connection whose first Open is unanswered, because no machine refuses such a connection. The
+    /// connection keeps trying.
+    /// </summary>
     public void Unanswered(ChannelConnection connection)
     {
         if (connection.Channel is { IsConnected: false } channel)
@@ -54,7 +57,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         TryOtherCarrier(channel);
     }
 
-    /// <summary>The path to a member loses long packets while datagrams pass, or no longer does (R16.11).</summary>
+    /// <summary>Records whether to avoid TCP to a member, because the path loses long packets while datagrams pass (R16.11).</summary>
     public void AvoidTcp(NodeIdentity other, bool avoidsTcp)
     {
         if (state.Peers.Find(other) is not { } peer)
@@ -84,7 +87,8 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     }
 
     /// <summary>
-    /// A trial whose greeting is answered becomes the connection of its channel. Returns false if that has one by now which is as good.
+    /// Makes a trial whose greeting was answered the connection of its channel. Returns false if the channel by now has a connection that is at least
+    /// as good.
     /// </summary>
     public bool TryPromote(ChannelConnection trial)
     {
@@ -110,7 +114,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         return true;
     }
 
-    /// <summary>A connection has opened.</summary>
+    /// <summary>Records whether a newly opened connection uses TCP or datagrams, and ends any trial.</summary>
     public void NoteCarrier(PeerChannel channel)
     {
         channel.Dials.ConnectionOpened(channel.Connection!.UsesDatagrams, state.Now);
@@ -123,7 +127,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         ForgetTrial(channel);
     }
 
-    /// <summary>What is to be tried depends on the channel's connection, which has changed.</summary>
+    /// <summary>Cancels the planned or running trial of a channel, because the right trial depends on the channel's connection, which has changed.</summary>
     public void ForgetTrial(PeerChannel channel)
     {
         channel.Dials.ForgetPlannedTrial();
@@ -148,7 +152,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
     private void DialTcpIfNeeded(PeerChannel channel)
     {
-        // Only members are dialled, so that a stranger cannot have this one connect to a victim.
+        // Only active members are dialled, so that a stranger cannot make this member connect to a victim.
         if (
             channel.Connection is not null
             || !WantsConnection(channel)
@@ -178,7 +182,10 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         connection.Socket = state.Effects.Connect(connection, channel.Peer.Identity);
     }
 
-    /// <summary>Tries datagrams beside a dial that has no answer, and the preferred carrier beside an open connection of the other.</summary>
+    /// <summary>
+    /// Begins a trial if one is due: of datagrams while a TCP dial has no answer, or of the preferred carrier while the open connection uses the
+    /// other carrier.
+    /// </summary>
     private void TryOtherCarrier(PeerChannel channel)
     {
         var hasWorseCarrier = channel.IsConnected && !IsPreferred(channel.Connection!);

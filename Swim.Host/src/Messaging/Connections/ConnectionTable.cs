@@ -1,15 +1,17 @@
 namespace Swim.Host;
 
-/// <summary>The connections of all channels. It bounds their number, has their heartbeats sent, and closes those that are silent or idle (R20.2).</summary>
+/// <summary>
+/// The connections of all channels. This class limits their number, triggers their heartbeats, and closes silent or idle connections (R20.2).
+/// </summary>
 internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
 {
     public const long HeartbeatPeriod = TimeSpan.TicksPerSecond;
     public const long IdleTimeout = TimeSpan.TicksPerMinute;
 
-    // For the handshake, and for an open connection from which nothing arrives.
+    // The timeout for a handshake, and for an open connection from which nothing arrives.
     private const long SilenceTimeout = 5 * TimeSpan.TicksPerSecond;
 
-    // The connections of processes that have not proved themselves yet. A further one displaces the oldest.
+    // The most incoming connections that may be in their handshake. A further connection displaces the oldest.
     private const int MaxHandshakes = 128;
 
     private const int MaxHandshakeDoublings = 3;
@@ -22,10 +24,10 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
 
     public bool HasRoomForConnection => ConnectionCount - _unproved.Count < state.Options.MaxConnections;
 
-    // All connections beat at the same moments, so one tick serves them all.
+    // All connections send their heartbeats at the same times, so that one tick serves them all.
     private long NextHeartbeat => (state.Now / HeartbeatPeriod + 1) * HeartbeatPeriod;
 
-    /// <summary>Closes connections. Their channels connect again, and lose nothing.</summary>
+    /// <summary>Closes the connections that match. Their channels connect again, and lose no message.</summary>
     public void CloseWhere(Func<ChannelConnection, bool> which)
     {
         foreach (var connection in _connections.Where(which).ToList())
@@ -119,20 +121,24 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
                 );
             }
 
-            // The next tick reviews it, because the caller may be in the middle of a change.
+            // The channel is reviewed only in the next tick, because the caller may be in the middle of a change.
             messenger.Channels.Watch(channel);
             state.WakeAt(state.Now);
         }
     }
 
     /// <summary>
-    /// R20.2: on an overloaded machine each new attempt only adds work, so a handshake that has run out of time gives the next one twice as
-    /// long. A dial that has no answer at all keeps the short time, so that it is repeated soon after a partition.
+    /// R20.2: returns the timeout of a handshake. It doubles with each handshake that has timed out, up to three times, because on an overloaded
+    /// machine each new attempt only adds work. A dial that has no answer at all keeps the short timeout, so that it is repeated soon after a
+    /// partition.
     /// </summary>
     public long HandshakeTimeout(ChannelConnection connection) =>
         SilenceTimeout << Math.Min(GreetedPeer(connection)?.SlowHandshakes ?? 0, MaxHandshakeDoublings);
 
-    /// <summary>R16.11: the other end acknowledges with each of its heartbeats, unless the records hang behind a long packet.</summary>
+    /// <summary>
+    /// R16.11: reports TCP as stuck if a record stays unacknowledged for several heartbeats. The other end acknowledges with each of its heartbeats,
+    /// unless the records are stuck behind a long packet.
+    /// </summary>
     private void ReportIfStuck(ChannelConnection connection, int connections)
     {
         var outbox = connection.Channel!.Outbox;
@@ -166,7 +172,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
         return true;
     }
 
-    /// <summary>The other end of a connection, once this one has sent it a greeting.</summary>
+    /// <summary>Returns the peer at the other end of a connection; null if the peer is unknown or this end has sent no greeting yet.</summary>
     private Peer? GreetedPeer(ChannelConnection connection) =>
         connection.OwnGreeting.To == default ? null : state.Peers.Find(connection.OwnGreeting.To);
 }

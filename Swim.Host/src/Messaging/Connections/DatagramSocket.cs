@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
-/// <summary>What the sockets of datagrams of one messenger share.</summary>
-/// <param name="WakeAt">Asks it for a tick.</param>
+/// <summary>The state that all datagram sockets of one messenger share.</summary>
+/// <param name="WakeAt">Asks the messenger for a tick at the given time.</param>
 /// <param name="Sockets">The open sockets, by the other process and the id of the connection.</param>
 internal sealed record DatagramPort(
     Messenger Messenger,
@@ -12,18 +12,19 @@ internal sealed record DatagramPort(
 );
 
 /// <summary>
-/// R20.14: carries the bytes of a connection in datagrams, in order and each once, as a TCP socket does. So the handshake, the encryption and
-/// all records of a channel are the same on both.
+/// R20.14: carries the bytes of a connection in datagrams, which are called segments, in order and without duplicates, as a TCP socket does. So the
+/// handshake, the encryption and all records of a channel are the same over TCP and over datagrams.
 /// </summary>
 internal sealed class DatagramSocket : IChannelSocket
 {
     private const long OpenPeriod = 250 * TimeSpan.TicksPerMillisecond;
 
-    // No machine resets such a connection when its process ends, so silence must tell. It must do so before membership does, because what a
-    // feature does about a member that is down depends on whether it has ended.
+    // How long segments may stay unacknowledged before the connection counts as reset, because no machine resets a datagram connection when its
+    // process ends. This must happen before membership declares the member down, because what a feature then does depends on whether the process has
+    // ended.
     private const long BreakTime = 2 * TimeSpan.TicksPerSecond;
 
-    // Time alone would also break the connections of a process that was paused.
+    // The fewest retransmission timeouts before a connection breaks. BreakTime alone would also break the connections of a process that was paused.
     private const int MinTimeouts = 5;
 
     private readonly DatagramPort _port;
@@ -39,7 +40,7 @@ internal sealed class DatagramSocket : IChannelSocket
     private bool _owesAnswer;
     private bool _isPumpDue;
 
-    /// <param name="port">What it shares with the others.</param>
+    /// <param name="port">The state that the socket shares with the other datagram sockets.</param>
     /// <param name="id">The id of the connection.</param>
     public DatagramSocket(
         DatagramPort port,
@@ -73,12 +74,12 @@ internal sealed class DatagramSocket : IChannelSocket
         }
     }
 
-    /// <summary>If the other end misses this, its next segments stay unanswered.</summary>
+    /// <summary>Closes the socket and tells the other end. If the Close segment is lost, the next segments of the other end stay unanswered.</summary>
     public void Close()
     {
         _port.Sockets.Remove((_peer, _head.Id));
 
-        // An acceptor that has heard nothing but an Open must not send more than it has got, because that may have named a victim.
+        // An acceptor that has received only an Open must not send more than it has received, because the Open may have named a victim as its sender.
         if (!IsOpening && (_connection.IsOwn || _receiving.Received > 0))
         {
             Send(_head with { Kind = SegmentKind.Close });
@@ -134,7 +135,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
     }
 
-    /// <summary>It asks until the messenger closes the connection for being silent.</summary>
+    /// <summary>Sends an Open segment if one is due. The socket repeats the Open until it is answered, or the handshake times out.</summary>
     private void AskToOpen()
     {
         if (Now >= _openAt)
@@ -156,7 +157,7 @@ internal sealed class DatagramSocket : IChannelSocket
     {
         _sending.Acknowledge(segment.Received, Now);
 
-        // A copy is answered too, because it shows that the last answer was lost.
+        // A duplicate is acknowledged too, because it shows that the last acknowledgement was lost.
         if (!segment.Bytes.IsEmpty)
         {
             _receiving.Add(segment.Number, segment.Bytes);
@@ -183,7 +184,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
     }
 
-    /// <summary>Sends what the window allows. One answer serves all segments that have arrived since the last call.</summary>
+    /// <summary>Sends the segments that the window allows. One acknowledgement covers all segments that have arrived since the last call.</summary>
     private void Pump()
     {
         _isPumpDue = false;

@@ -1,10 +1,11 @@
 namespace Swim.Host;
 
 /// <summary>
-/// When one channel may dial (R20.2), try the other one of TCP and datagrams (R20.14), and warn. <see cref="ChannelDialer"/> acts on it.
+/// Decides when one channel may dial (R20.2), begin a trial (R20.14), and log a warning. A trial is a second connection over the other carrier, TCP
+/// or datagrams. <see cref="ChannelDialer"/> acts on this state.
 /// <list type="bullet">
 /// <item>Only an open connection ends a series of <see cref="FailedDials"/>.</item>
-/// <item>A series of failures gives at most one warning, and so does a series of connections of datagrams. Each must have lasted 15 seconds.</item>
+/// <item>A series of failures gives at most one warning, as does a series of datagram connections. The series must have lasted 15 seconds.</item>
 /// <item>A channel has at most one trial, and <see cref="IsTcpBlocked"/> implies <see cref="HasUsedDatagrams"/>.</item>
 /// </list>
 /// </summary>
@@ -13,7 +14,7 @@ internal sealed class DialState
     // How long connecting fails before a warning is logged. It is longer than membership needs to notice a crash.
     private const long WarnAfter = 15 * TimeSpan.TicksPerSecond;
 
-    // How long TCP is tried alone, and the least time between two trials of datagrams.
+    // How long TCP is tried alone, and the shortest interval between two trials of datagrams.
     private const long TcpHeadStart = TimeSpan.TicksPerSecond;
 
     private const long TcpTrialPeriod = 5 * TimeSpan.TicksPerSecond;
@@ -27,13 +28,13 @@ internal sealed class DialState
     /// <summary>Whether a dial has failed since a connection last opened.</summary>
     public bool HasFailed => _failures.Any;
 
-    /// <summary>A trial of TCP while datagrams are in use, or the reverse, until its greeting is answered.</summary>
+    /// <summary>The connection that tries TCP while datagrams are in use, or the reverse; null once its greeting is answered.</summary>
     public ChannelConnection? Trial { get; private set; }
 
-    /// <summary>When the next trial may begin; null until one is wanted.</summary>
+    /// <summary>When the next trial may begin; null until a trial is wanted.</summary>
     public long? TrialAt { get; private set; }
 
-    /// <summary>Whether the last open connection was one of datagrams.</summary>
+    /// <summary>Whether the last open connection used datagrams.</summary>
     public bool HasUsedDatagrams { get; private set; }
 
     /// <summary>Whether the warning about datagrams was given, and no TCP connection has opened since.</summary>
@@ -53,7 +54,7 @@ internal sealed class DialState
         return isDue;
     }
 
-    /// <summary>The other process is back after an absence, so the next dial need not wait.</summary>
+    /// <summary>Ends the backoff of dials, because the other process is back after an absence.</summary>
     public void PeerReturned() => _failures.EndBackoff();
 
     public void ConnectionOpened(bool usesDatagrams, long now)
@@ -77,11 +78,14 @@ internal sealed class DialState
         return isDue;
     }
 
-    /// <summary>A trial is wanted. Returns when it may begin, which later calls do not postpone.</summary>
+    /// <summary>Plans a trial, and returns when it may begin. Later calls do not postpone that time.</summary>
     public long PlanTrial(long now) =>
         TrialAt ??= HasUsedDatagrams ? Math.Max(now, DialAt) : now + TcpHeadStart;
 
-    /// <summary>The other carrier has become the better one. The time on datagrams so far is no sign of blocked TCP.</summary>
+    /// <summary>
+    /// Allows a trial at once, because the preferred carrier has changed. The delay of the warning starts again, because the time on datagrams so far
+    /// does not show that TCP is blocked.
+    /// </summary>
     public void TryOtherCarrierNow(long now)
     {
         TrialAt = now;
@@ -90,7 +94,7 @@ internal sealed class DialState
 
     public void ForgetPlannedTrial() => TrialAt = null;
 
-    /// <summary>The previous trial must have ended.</summary>
+    /// <summary>Records a new trial, and the earliest time of the next trial. The previous trial must have ended.</summary>
     public void BeginTrial(ChannelConnection trial, bool isTcp, long now)
     {
         Trial = trial;

@@ -5,7 +5,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
 {
     private long _warnOfLimitAt;
 
-    /// <summary>Another process connected, and sent this first frame. If it is refused, the socket is closed at once.</summary>
+    /// <summary>Handles an incoming connection and its first frame. If the greeting is refused, the socket is closed at once.</summary>
     public ChannelConnection Accept(IChannelSocket socket, ReadOnlySpan<byte> firstFrame)
     {
         var connection = new ChannelConnection(isOwn: false, state.Now) { Socket = socket };
@@ -18,12 +18,12 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         return connection;
     }
 
-    /// <summary>The socket that <see cref="IMessengerEffects.Connect"/> made is connected.</summary>
+    /// <summary>Sends the greeting, once the socket that <see cref="IMessengerEffects.Connect"/> made is connected.</summary>
     public void Connected(ChannelConnection connection)
     {
         if (connection.Stage != ConnectionStage.Closed)
         {
-            // While a cluster turns encryption on, some members still send plain packets. A channel is encrypted if both have keys.
+            // While a cluster turns encryption on, some members still send plain packets. A channel is encrypted if both ends have keys.
             var peer = connection.Channel!.Peer;
             var isEncrypted =
                 state.Own!.Credentials.Sending is not null || (peer.HasKeys && state.Keys.Count > 0);
@@ -47,7 +47,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
             return false;
         }
 
-        // R20.14: the other end may not know that this connection would hang.
+        // R20.14: TCP is refused while datagrams are preferred and in use, because the other end may not know that a TCP connection would hang.
         if (
             !connection.UsesDatagrams
             && state.Peers.Find(greeting.From)
@@ -64,7 +64,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         return true;
     }
 
-    /// <summary>Takes the answer to our greeting. Returns false if it is not from the expected process, or names another key.</summary>
+    /// <summary>Handles the answer to this end's greeting. Returns false if the answer is not from the expected process, or names another key.</summary>
     public bool TryAcceptAnswer(ChannelConnection connection, ReadOnlySpan<byte> frame)
     {
         var own = connection.OwnGreeting;
@@ -81,7 +81,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
 
         if (connection.Channel!.Dials.Trial == connection && !messenger.Dialer.TryPromote(connection))
         {
-            // This is no fault of the other end.
+            // The result is true, because the other end has broken no rule.
             messenger.Connections.Close(connection);
             return true;
         }
@@ -91,7 +91,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         return true;
     }
 
-    /// <summary>Takes the Resume record of the other end, and opens the connection. Returns false if it must be closed.</summary>
+    /// <summary>Handles the Resume record of the other end, and opens the connection. Returns false if the caller must close the connection.</summary>
     public bool TryResume(ChannelConnection connection, ReadOnlySpan<byte> frame)
     {
         var isWhole = ChannelRecords.TryRead(ref frame, out var kind, out var body);
@@ -107,7 +107,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
 
         if (!connection.IsOwn && !TryAdopt(connection, epoch))
         {
-            // This is no fault of the other end.
+            // The result is true, because the other end has broken no rule.
             messenger.Connections.Close(connection);
             return true;
         }
@@ -124,7 +124,7 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
             BeginAgain(channel);
         }
 
-        // A count that belongs to a state that this end has forgotten says nothing about the present records.
+        // The count of received records is ignored if it belongs to an earlier epoch, that is, to a channel that this end has forgotten.
         channel.SetPeerEpoch(epoch);
 
         if (!channel.Outbox.TryAcknowledge(knownEpoch == channel.Epoch ? received : 0))
@@ -173,15 +173,19 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
         connection.SendInHandshake(ChannelRecords.Resume(channel.Epoch, channel.PeerEpoch, channel.Received));
     }
 
-    /// <summary>Makes a connection of another process the one of its channel, unless that has a better one.</summary>
+    /// <summary>
+    /// Makes an incoming connection the connection of its channel. Returns false if the channel has a better connection, the epoch is outdated, or a
+    /// limit is reached.
+    /// </summary>
     private bool TryAdopt(ChannelConnection connection, ulong epoch)
     {
         var other = connection.OwnGreeting.To;
         var known = state.Peers.Find(other)?.Channel;
 
-        // If both ends connect at once, TCP wins against datagrams, and then the connection of the older process. It must have been answered,
-        // because a firewall may let only the other one through. And it must not have been open before the other began, because then the other end
-        // connects for having lost it. No fixed time can tell that, because on a slow link each end would drop its own again and again.
+        // If both ends connect at once, TCP wins against datagrams, and otherwise the connection of the older process wins. This end's connection can
+        // win only if it was answered, because a firewall may let only the incoming connection through. It also must not have been open before the
+        // incoming connection began, because then the other end is reconnecting after losing it. A fixed time limit cannot tell these cases apart,
+        // because on a slow link each end would drop its own connection again and again.
         var keepsOwn =
             known?.Connection is { IsOwn: true, Stage: not ConnectionStage.Greeting } own
             && !(own.OpenedAt < connection.CreatedAt)
@@ -257,8 +261,8 @@ internal sealed class Handshakes(Messenger messenger, MessengerState state)
     }
 
     /// <summary>
-    /// The other end has forgotten this channel, so it cannot tell which records it got. None that may have arrived is sent again, and
-    /// both directions are numbered from zero.
+    /// Restarts a channel that the other end has forgotten. That end cannot tell which records it has received, so no message that may have arrived
+    /// is sent again, and both directions are numbered from zero.
     /// </summary>
     private void BeginAgain(PeerChannel channel)
     {

@@ -1,12 +1,13 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R20.2: decides when an open connection sends a status with a ping.
+/// R20.2: decides when an open connection sends a heartbeat. A heartbeat is a status record, which acknowledges the received records, and may have a
+/// ping that the other end answers with an echo.
 /// <para>
-/// The features of all members subscribe to each other, so these frames are nearly all that an idle member sends. Two things make them fewer.
-/// The end that has accepted a connection sends its heartbeat with its answer to the opener's, which saves one frame of four. And a member with many connections
-/// sends only every second heartbeat, which is still within the bounds of caches and hubs. Neither applies where the application subscribes,
-/// because its <c>UnconfirmedTime</c> is to stay around one second.
+/// The features of all members subscribe to each other, so heartbeats are nearly all that an idle member sends. Two rules reduce their number. The
+/// end that has accepted a connection sends its heartbeat together with the echo of the opener's ping, which saves one frame of four. And a member
+/// with many connections sends only every second heartbeat, which is still within the bounds of caches and hubs. Neither rule applies where the
+/// application subscribes, because its <c>UnconfirmedTime</c> is to stay around one second.
 /// </para>
 /// </summary>
 internal sealed class Heartbeats(Messenger messenger)
@@ -35,7 +36,10 @@ internal sealed class Heartbeats(Messenger messenger)
         }
     }
 
-    /// <summary>The other end has sent a ping, whose echo the heartbeat of this end can join.</summary>
+    /// <summary>
+    /// Sends this end's heartbeat together with the echo of a ping, if this end accepted the connection and no topic of the application arrives on
+    /// it.
+    /// </summary>
     public void Answer(PeerChannel channel)
     {
         if (channel.Connection is { IsOwn: false } accepted && !HasApplicationTopic(channel))
@@ -45,7 +49,7 @@ internal sealed class Heartbeats(Messenger messenger)
         }
     }
 
-    /// <summary>Sends a status now, with a ping if the other end publishes to this one.</summary>
+    /// <summary>Sends a status now, with a ping if the other end publishes to this end.</summary>
     public void Send(PeerChannel channel)
     {
         channel.RequestPing();

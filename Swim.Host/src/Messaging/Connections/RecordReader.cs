@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>Reads the frames of a connection, and gives each record to the part of the messenger that it is for.</summary>
+/// <summary>Reads the frames of a connection, and dispatches each record in them, such as a message or a reply, to its part of the messenger.</summary>
 internal sealed class RecordReader(Messenger messenger, MessengerState state)
 {
     // A receiver that sends nothing itself acknowledges after this many bytes, or with its next heartbeat.
@@ -9,7 +9,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
     /// <summary>Counts the records that have arrived on all connections, except for heartbeats and their echoes.</summary>
     public long MessageCount { get; private set; }
 
-    /// <summary>So many bytes arrived in the room of the connection's frames.</summary>
+    /// <summary>Handles bytes that have arrived in the connection's <see cref="ChannelFrames.Room"/>, and reads all frames that are now complete.</summary>
     public void Received(ChannelConnection connection, int count)
     {
         connection.HeardAt = state.Now;
@@ -95,7 +95,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         return copy;
     }
 
-    /// <summary>Returns false if a record is malformed, or the other end breaks a rule.</summary>
+    /// <summary>Handles the records of one frame. Returns false if a record is malformed, or the other end breaks a rule.</summary>
     private bool TryReadRecords(PeerChannel channel, ReadOnlySpan<byte> frame)
     {
         while (!frame.IsEmpty)
@@ -115,7 +115,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
                 continue;
             }
 
-            // After its farewell a process only answers pings, which no longer matter.
+            // Records after a farewell are only counted, because the process then only answers pings, which no longer matter.
             if (!channel.HasPeerStopped && !TryReadNumbered(channel, kind, body))
             {
                 return false;
@@ -123,7 +123,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
             channel.CountReceived(state.Now);
 
-            // An echo is no reason for a status, because the next heartbeat acknowledges it.
+            // An echo does not trigger a status, because the next heartbeat acknowledges the echo.
             if (kind != RecordKind.Echo)
             {
                 MessageCount++;
@@ -139,7 +139,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
             messenger.Writer.SendStatus(channel);
         }
 
-        // Replies and echoes are added without a wait, so a process that asks for them and never acknowledges must be stopped.
+        // Replies and echoes enter the outbox without waiting for room, so a process that asks for them and never acknowledges must be disconnected.
         return channel.Outbox.Bytes < 2 * messenger.Calls.ReplyLimit;
     }
 
@@ -162,7 +162,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
 
         messenger.Backpressure.OnCredit(channel, granted);
 
-        // R20.7: the echo follows all that was accepted so far, or the gaps that stand for it. A gap that is behind a waiting message
+        // R20.7: the echo must follow all messages that were accepted so far, or the gaps that replace them. A gap that is behind a waiting message
         // cannot be sent yet, so the ping then stays unanswered.
         if (
             ping != 0

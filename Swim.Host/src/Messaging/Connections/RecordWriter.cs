@@ -1,15 +1,15 @@
 namespace Swim.Host;
 
-/// <summary>Numbers the records for a channel, and writes them into the frames of its connection.</summary>
+/// <summary>Numbers the records of a channel, such as messages and replies, and writes them into the frames of the channel's connection.</summary>
 internal sealed class RecordWriter(Messenger messenger, MessengerState state)
 {
-    // A few callers that each wait for their reply fill no frame with so many records.
+    // The fewest records with which a frame counts as a batch. A few callers that each wait for their reply put fewer records into a frame.
     private const int MinBatchRecords = 4;
 
-    // In a frame of this size, the call to the system costs little beside the records.
+    // The size from which a batch no longer counts as small, because the system call then costs little compared with the records.
     private const int LargeBatchSize = ChannelFrames.BatchSize / 4;
 
-    /// <summary>The next frame to write, which is valid until the next call. If there is none, the socket waits for a flush.</summary>
+    /// <summary>Returns the next frame to write, which is valid until the next call. If the frame is empty, the socket waits for a flush.</summary>
     public OutgoingFrame DequeueOutput(ChannelConnection connection)
     {
         if (connection.Stage != ConnectionStage.Closed && connection.Handshake.TryDequeue(out var greeting))
@@ -43,7 +43,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
         return default;
     }
 
-    /// <summary>Gives a record its number, and has it sent.</summary>
+    /// <summary>Appends a record to the outbox of a channel, and requests a write or a dial. A record for this process itself is handled at once.</summary>
     public void Append(PeerChannel channel, byte[] record)
     {
         if (channel.IsLocal)
@@ -84,7 +84,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Returns how many numbered records it has written.</summary>
+    /// <summary>Writes a due status and the unsent records into the current frame. Returns how many numbered records were written.</summary>
     private int WriteRecords(PeerChannel channel, ChannelFrames frames)
     {
         if (channel.IsStatusDue || (channel.Outbox.HasUnsent && channel.UnreportedBytes > 0))

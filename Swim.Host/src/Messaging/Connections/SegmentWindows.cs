@@ -1,9 +1,9 @@
 namespace Swim.Host;
 
-/// <summary>R20.14: the segments of one direction that the other end has not acknowledged, and when to send them again.</summary>
+/// <summary>R20.14: the segments (datagrams of a connection) that the other end has not acknowledged, and when to send them again.</summary>
 internal sealed class SendWindow
 {
-    /// <summary>The most segments that are under way, and that a receiver keeps beyond a gap.</summary>
+    /// <summary>The most segments that may be in flight, and that a receiver buffers behind a missing segment.</summary>
     public const int MaxSize = 32;
 
     private const int FirstSize = 4;
@@ -16,8 +16,8 @@ internal sealed class SendWindow
     private int _size = FirstSize;
     private long _roundTrip = 50 * TimeSpan.TicksPerMillisecond;
 
-    // The timeouts since the round trip was last measured. If an acknowledgement alone ended the doubled wait, each segment on a path that
-    // has become slower would be repeated, and none would ever measure the new delay.
+    // The exponent of the backoff: the timeouts since the round trip was last measured. If an acknowledgement alone reset the backoff, each segment
+    // on a path that has become slower would be retransmitted, and no segment would ever measure the new delay.
     private int _doublings;
 
     // How many entries have been sent since the last timeout.
@@ -26,10 +26,10 @@ internal sealed class SendWindow
     /// <summary>When to call <see cref="TimedOut"/>.</summary>
     public long DueAt { get; private set; } = MemberClock.Never;
 
-    /// <summary>The timeouts since the last acknowledgement.</summary>
+    /// <summary>The number of timeouts since the last acknowledgement.</summary>
     public int Timeouts { get; private set; }
 
-    /// <summary>Since when it has waited for an acknowledgement.</summary>
+    /// <summary>When the current wait for an acknowledgement began.</summary>
     public long WaitingSince { get; private set; }
 
     public bool HasRoom => _entries.Count < _size;
@@ -37,7 +37,7 @@ internal sealed class SendWindow
     private long RetransmitTimeout =>
         Math.Min((MinRetransmitTimeout + (2 * _roundTrip)) << _doublings, MaxRetransmitTimeout);
 
-    /// <summary>The caller sends it before the next acknowledgement can come.</summary>
+    /// <summary>Adds a segment to the window. The caller must send the segment before the next acknowledgement can arrive.</summary>
     public void Add(byte[] bytes, long now)
     {
         if (_entries.Count == 0)
@@ -62,7 +62,7 @@ internal sealed class SendWindow
         return (_first + _sent++, entry.Bytes);
     }
 
-    /// <summary>Drops what the other end has. A count that is outdated or that it cannot have changes nothing.</summary>
+    /// <summary>Removes the segments that the other end has received. A count that is outdated or impossibly high is ignored.</summary>
     public void Acknowledge(long received, long now)
     {
         if (received <= _first || received > _first + _entries.Count)
@@ -72,7 +72,7 @@ internal sealed class SendWindow
 
         var count = (int)(received - _first);
 
-        // The answer to a segment that was repeated, or that has waited behind one, says nothing of the network's delay.
+        // The acknowledgement of a segment that was retransmitted, or has waited behind such a segment, does not measure the round trip.
         if (_entries[0].Copies == 1)
         {
             _roundTrip = (_roundTrip + now - _entries[count - 1].AddedAt) / 2;
@@ -88,7 +88,7 @@ internal sealed class SendWindow
         DueAt = _entries.Count == 0 ? MemberClock.Never : now + RetransmitTimeout;
     }
 
-    /// <summary>Begins again at the oldest segment. It sends fewer at a time, because the loss may have come from too many.</summary>
+    /// <summary>Restarts sending at the oldest segment. Also halves the window, because too many segments at once may have caused the loss.</summary>
     public void TimedOut(long now)
     {
         _doublings = Math.Min(_doublings + 1, MaxDoublings);
@@ -104,12 +104,12 @@ internal sealed class SendWindow
     }
 }
 
-/// <summary>R20.14: puts the segments of one direction into their order, and yields each once.</summary>
+/// <summary>R20.14: puts the received segments of a connection into their order, and yields each segment once.</summary>
 internal sealed class ReceiveWindow
 {
     private readonly Dictionary<long, ReadOnlyMemory<byte>> _early = [];
 
-    /// <summary>The count of the segments that have been taken.</summary>
+    /// <summary>The count of the segments that have been dequeued.</summary>
     public long Received { get; private set; }
 
     public void Add(long number, ReadOnlyMemory<byte> bytes)

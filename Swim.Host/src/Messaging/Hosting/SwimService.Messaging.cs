@@ -9,10 +9,13 @@ internal sealed partial class SwimService
     private readonly List<(NodeSubscription Subscription, ScopedHandler Handler)> _handled = [];
     private Task _handlers = Task.CompletedTask;
 
-    /// <summary>It exists before the member, so that services can subscribe while they start.</summary>
+    /// <summary>The member's messenger. It exists before the member does, so that services can subscribe while they start.</summary>
     public NodeMessenger Messenger => Context.Messenger;
 
-    /// <summary>It comes before the start of the member, which may at once deliver what the service has published while it started.</summary>
+    /// <summary>
+    /// Subscribes the registered handlers. This must precede the start of the member, which may at once deliver what services have published while
+    /// they started.
+    /// </summary>
     private void SubscribeHandlers()
     {
         foreach (var handler in services.GetKeyedServices<ScopedHandler>(name))

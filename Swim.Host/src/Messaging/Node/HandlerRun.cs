@@ -11,7 +11,7 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
         // Messages may be queued already, and the caller must not have to wait for their handlers.
         await Task.Delay(TimeSpan.Zero, stop).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
-        // Each message has its own trace, which must not become a child of the one that started this run.
+        // Each message has its own trace, which must not become a child of the activity that started this run.
         Activity.Current = null;
 
         var running = new RunningCalls(messenger.Options, messenger.Clock, messenger.Logger);

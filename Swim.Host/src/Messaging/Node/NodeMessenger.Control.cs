@@ -2,13 +2,16 @@ using System.Diagnostics;
 
 namespace Swim.Host;
 
-/// <content>The messages and calls that extensions make under their locks. They have no task, because a task's continuation may need the pool (R20.13).</content>
+/// <content>
+/// The messages and calls that extensions make under their locks. They use callbacks, because a task's continuation may need the thread pool
+/// (R20.13).
+/// </content>
 internal sealed partial class NodeMessenger
 {
-    /// <summary>Begins a send, a publish or a call. It checks no argument.</summary>
+    /// <summary>Begins a send, a publish or a call, without validating the arguments.</summary>
     /// <param name="message">What to send.</param>
     /// <param name="post">Runs a callback later. It is called under the messenger's lock.</param>
-    /// <param name="ended">Gets the end through <paramref name="post"/>, unless the message is accepted at once.</param>
+    /// <param name="ended">Receives the result through <paramref name="post"/>, unless the message is accepted at once.</param>
     public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)
     {
         var name = message.Name!;
@@ -51,7 +54,7 @@ internal sealed partial class NodeMessenger
         {
             Count(message.Kind, name, transmission.Receiver, began, span, transmission.Failure);
 
-            // The end of a span runs the application's exporters.
+            // The span is disposed on the scheduler, because that runs the application's exporters.
             if (span is not null)
             {
                 span.SetEndTime(DateTime.UtcNow);

@@ -2,14 +2,14 @@ using System.Diagnostics;
 
 namespace Swim.Host;
 
-/// <content>The way of one send, publish or call: its span, its receiver, and the wait for its end.</content>
+/// <content>The steps of one send, publish or call: starting its span, choosing its receiver, and waiting for its result.</content>
 internal sealed partial class NodeMessenger
 {
     private static readonly TimeSpan ResolveInterval = TimeSpan.FromMilliseconds(50);
 
     private ulong _lastCallId;
 
-    /// <summary>It checks no argument.</summary>
+    /// <summary>Runs a send, a publish or a call, without validating the arguments. Returns the reply of a call.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> TransmitAsync(
         RecordKind kind,
         MessageTarget target,
@@ -111,8 +111,8 @@ internal sealed partial class NodeMessenger
     }
 
     /// <summary>
-    /// A resolver may name a member that has just gone, because it learns of that a moment later. So it is asked again, as long as nothing can
-    /// have been handled and time is left.
+    /// Sends to the member that a resolver chooses. The resolver may name a member that has just gone, because it learns of that a moment later. So
+    /// the resolver is asked again, as long as the message cannot have been handled and time is left.
     /// </summary>
     private async ValueTask<ReadOnlyMemory<byte>> TransmitToChosenAsync(
         Func<CancellationToken, ValueTask<NodeIdentity>> resolver,
@@ -146,7 +146,7 @@ internal sealed partial class NodeMessenger
         TimeSpan TimeLeft() => TimeSpan.FromTicks(Math.Max(1, (timeout - Clock.GetElapsedTime(began)).Ticks));
     }
 
-    /// <summary>Returns null if it has succeeded at once.</summary>
+    /// <summary>Begins a transmission, and returns a task for its result; null if the transmission has succeeded at once.</summary>
     private Task<ReadOnlyMemory<byte>>? Begin(Transmission transmission, TimeSpan timeout)
     {
         Activate();
@@ -158,7 +158,10 @@ internal sealed partial class NodeMessenger
             : null;
     }
 
-    /// <summary>The task completes on the scheduler, because the caller's code must not run under the messenger's lock.</summary>
+    /// <summary>
+    /// Returns a task for the result of a transmission. The task completes on the scheduler, because the caller's code must not run under the
+    /// messenger's lock.
+    /// </summary>
     private Task<ReadOnlyMemory<byte>> EndOf(Transmission transmission)
     {
         var ended = new TaskCompletionSource<ReadOnlyMemory<byte>>();

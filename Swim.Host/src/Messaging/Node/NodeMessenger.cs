@@ -1,6 +1,9 @@
 namespace Swim.Host;
 
-/// <summary>Brings the operations of users to the <see cref="Messenger"/>. A service makes it before its member, which it gets later.</summary>
+/// <summary>
+/// Implements <see cref="ISwimMessenger"/> by calling the <see cref="Messenger"/> under its lock. A service creates this object before its member,
+/// and attaches the member later.
+/// </summary>
 internal sealed partial class NodeMessenger : ISwimMessenger
 {
     private readonly Lock _activation = new();
@@ -34,7 +37,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     /// <summary>Completes when messages are first used.</summary>
     public Task Used => _used.Task;
 
-    /// <summary>Gives it the member that has just started.</summary>
+    /// <summary>Attaches the member that has just started.</summary>
     /// <param name="dial">Connects to another member.</param>
     public void Attach(OwnMember member, Dialer dial)
     {
@@ -64,8 +67,8 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         }
     }
 
-    /// <summary>Delivers what was accepted and says farewell, until the token is cancelled.</summary>
-    /// <param name="timeout">How long calls and waiting messages may hold up the farewell.</param>
+    /// <summary>Delivers the accepted messages and says farewell. Waits until that is done, or the token is cancelled.</summary>
+    /// <param name="timeout">How long calls and waiting messages may delay the farewell.</param>
     public async Task StopAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var stopped = new TaskCompletionSource();
@@ -84,7 +87,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     {
         lock (_activation)
         {
-            // Nothing is activated from now on.
+            // Later calls of Activate must do nothing.
             _isUsed = true;
         }
 
@@ -180,9 +183,9 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         Activate();
         NodeIdentity[] known;
 
-        // Right after its first use, the messenger has not yet been told what the member knows, so a snapshot of the member answers. That must
-        // not be newer than the one at the join, because a publish that waits for the join would miss a subscriber that was listed. Both are
-        // read before the messenger is asked, because the one at the join is cleared once the messenger has joined.
+        // Right after its first use, the messenger has not yet been told what the member knows, so the answer comes from a snapshot of the member.
+        // That snapshot must not be newer than the snapshot at the join, because a publish that waits for the join would miss a subscriber that was
+        // listed. Both snapshots are read before the messenger is asked, because the snapshot at the join is cleared once the messenger has joined.
         var latest = _instance?.Snapshot;
         var snapshot = _feed?.SnapshotAtJoin ?? latest;
 
@@ -211,7 +214,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         return scope.Messenger.Channels.ReadBacklogs();
     }
 
-    /// <summary>The value of the attribute <c>error.type</c>.</summary>
+    /// <summary>Returns the value of the attribute <c>error.type</c> for an exception.</summary>
     public static string? ErrorType(Exception? exception) =>
         exception is SwimMessageException { Error: var error }
             ? AttributeValues.Of(error)
@@ -234,7 +237,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     private ValueTask WithoutReply(ValueTask<ReadOnlyMemory<byte>> ending, string call) =>
         ending.IsCompletedSuccessfully ? default : new ValueTask(HostStart.Explain(ending.AsTask(), call));
 
-    /// <summary>A member that never uses messages keeps no second table of members, and publishes no offer.</summary>
+    /// <summary>Starts messaging at its first use. A member that never uses messages thus keeps no second table of members, and publishes no offer.</summary>
     public void Activate()
     {
         if (_isUsed)

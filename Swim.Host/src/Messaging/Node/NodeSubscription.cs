@@ -10,13 +10,13 @@ internal sealed class NodeSubscription : ISwimSubscription
     private readonly Subscriber _subscriber;
     private readonly ReplySender _replySender;
 
-    // Set under the driver's lock when the queue is empty, and completed under it by the next message.
+    // Created under the driver's lock when the queue is empty, and completed under that lock by the next message.
     private TaskCompletionSource? _arrival;
     private int _readers;
 
     /// <param name="name">The name or topic.</param>
-    /// <param name="owner">Who uses it.</param>
-    /// <param name="wake">Wakes a reader that uses <see cref="Read()"/>; null for one that enumerates.</param>
+    /// <param name="owner">Who uses the name.</param>
+    /// <param name="wake">Wakes a reader that uses <see cref="Read()"/>; null for a reader that enumerates.</param>
     public NodeSubscription(NodeMessenger messenger, string name, NameOwner owner, Action? wake = null)
     {
         _messenger = messenger;
@@ -28,7 +28,7 @@ internal sealed class NodeSubscription : ISwimSubscription
             wake ?? (() => Pool.Complete(_arrival))
         );
 
-        // The messenger must neither run the code of the application, nor get an exception from the pool.
+        // A second task is needed, because the messenger must neither run the application's code, nor get an exception from the thread pool.
         _ = _subscriber.Ready.Task.ContinueWith(
             ready => Pool.Complete(_ready, ready.Result),
             CancellationToken.None,
@@ -137,7 +137,7 @@ internal sealed class NodeSubscription : ISwimSubscription
         scope.Messenger.Subscriptions.Unsubscribe(_subscriber);
     }
 
-    /// <summary>Returns the next message, or null if none waits.</summary>
+    /// <summary>Returns the next message, or null if the queue is empty.</summary>
     public SwimMessage? Read()
     {
         SwimMessage? message;
@@ -151,7 +151,7 @@ internal sealed class NodeSubscription : ISwimSubscription
         return message;
     }
 
-    /// <summary>Returns the next message, or else a task for its arrival. At the end there is neither.</summary>
+    /// <summary>Returns the next message, or else gives a task for its arrival. Both are null when the subscription has ended.</summary>
     private SwimMessage? ReadOrWait(out Task? arrival)
     {
         SwimMessage? message;
@@ -178,7 +178,7 @@ internal sealed class NodeSubscription : ISwimSubscription
 
         if (message?.Call is { } call)
         {
-            // It has no timer and no wait handle, so it needs no disposal. Its callbacks are the user's, and run outside of the lock.
+            // The source needs no disposal, because it has no timer and no wait handle. Its callbacks are the user's code, and run outside the lock.
             var aborted = new CancellationTokenSource();
             message.CallAborted = aborted.Token;
             call.Aborted = () => _messenger.Scheduler.Cancel(aborted);

@@ -31,7 +31,7 @@ internal sealed class NodeTopic : ITopicReader
 
     public TimeSpan UnconfirmedTime => _subscription.UnconfirmedTime;
 
-    // After the member has renewed its identity, the messenger lists the previous one for a moment.
+    // The filter compares addresses, because after the member has renewed its identity, the messenger lists the previous identity for a moment.
     public IReadOnlyList<NodeIdentity> Receivers =>
         _member.View.Snapshot?.Identity is { } self
             ? [.. _messenger.ReceiversOf(Name).Where(other => !other.HasSameAddress(self))]

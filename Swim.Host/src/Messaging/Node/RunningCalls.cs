@@ -4,21 +4,24 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host;
 
 /// <summary>
-/// R20.10: bounds the number and the bytes of the calls that the handler of one subscription has at once. The messenger stops counting a call
-/// when its caller gives up, but a handler may ignore its token, so this counts until the handler has returned.
+/// R20.10: limits the number and the bytes of the calls that the handler of one subscription runs at once. The messenger stops counting a call when
+/// its caller gives up, but a handler may ignore its token, so this class counts a call until the handler has returned.
 /// </summary>
 internal sealed class RunningCalls(MessagingOptions options, TimeProvider clock, ILogger logger)
 {
-    // A busy handler makes calls wait for moments. One that answers several calls together can make them wait until they time out.
+    // How long a call may wait for the handler before a warning is logged. A busy handler makes calls wait only briefly, but a handler that answers
+    // several calls together can make them wait until they time out.
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(1);
 
-    // The sizes of the calls that have ended. Only the reader of the subscription takes them, so the counts need no lock.
+    // The sizes of the calls that have ended. Only the reader of the subscription dequeues them, so the counts need no lock.
     private readonly Channel<int> _ended = Channel.CreateUnbounded<int>();
     private int _count;
     private long _bytes;
     private bool _hasWarned;
 
-    /// <summary>Waits until a call fits. The next ones stay in the queue meanwhile, which slows their callers when it is full.</summary>
+    /// <summary>
+    /// Waits until a call fits within the limits, and counts it. Later calls stay in the queue meanwhile, and a full queue slows their callers.
+    /// </summary>
     public async ValueTask AddAsync(SwimMessage call, CancellationToken stop)
     {
         while (_ended.Reader.TryPeek(out _))
@@ -35,7 +38,7 @@ internal sealed class RunningCalls(MessagingOptions options, TimeProvider clock,
         _bytes += call.Size;
     }
 
-    /// <summary>Any thread may call it.</summary>
+    /// <summary>Reports that the handler has finished a call. Any thread may call this method.</summary>
     public void Remove(SwimMessage call) => _ended.Writer.TryWrite(call.Size);
 
     public async Task WaitForAllAsync(CancellationToken stop)

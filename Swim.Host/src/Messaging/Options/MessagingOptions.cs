@@ -16,7 +16,7 @@ public sealed record MessagingOptions
 
     internal const int DefaultMaxCallsInFlight = 4096;
 
-    // A receiver acknowledges after half as many bytes, so a smaller buffer would wait for heartbeats.
+    // The lowest value of the byte limits. A receiver acknowledges after half as many bytes, so a smaller buffer would wait for heartbeats.
     private const int MinBytes = 256 << 10;
     private const int MaxBytes = 1 << 30;
 

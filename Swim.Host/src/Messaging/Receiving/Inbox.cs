@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>The subscribers of one name at this member, and the processes that send to them.</summary>
 internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance allowance, MemberClock clock)
 {
-    // Each queued message needs the time of the last confirmation, which takes a look at all publishers. An older value is safe.
+    // How long the result of ConfirmedAt is cached. Each queued message needs that time, and computing it scans all publishers. An older value is safe.
     private const long RecomputeAfter = 100 * TimeSpan.TicksPerMillisecond;
 
     private long _confirmedAt;
@@ -12,15 +12,15 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
     public string Name => name;
     public NameOwner Owner => owner;
 
-    /// <summary>Counts the calls of this name, in both directions.</summary>
+    /// <summary>The limits and counts of the incoming and outgoing calls of this name.</summary>
     public Allowance Allowance => allowance;
 
-    /// <summary>Tells this subscription from earlier ones of the same name, for which a publisher may still answer.</summary>
+    /// <summary>A number that tells this subscription from earlier subscriptions of the same name, which a publisher may still answer.</summary>
     public uint Serial => serial;
 
     public List<Subscriber> Subscribers { get; } = [];
 
-    /// <summary>The processes that publish this name or have sent it. When one goes, the subscribers get a mark.</summary>
+    /// <summary>The processes that publish this name or have sent messages under it. When such a process is gone, the subscribers get a mark.</summary>
     public Dictionary<PeerChannel, InboxSource> Sources { get; } = [];
 
     /// <summary>The channels whose other ends were asked to wait.</summary>
@@ -33,7 +33,7 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
     /// <summary>A cached result of <see cref="ConfirmedAt"/>, which was computed at most 100 ms ago.</summary>
     public long LastConfirmedAt => clock.Now < _recomputeAt ? _confirmedAt : ConfirmedAt();
 
-    /// <summary>R20.7: all that the publishers published before this time has been queued, or is marked as missing.</summary>
+    /// <summary>R20.7: returns the time before which every message of the known publishers has been queued, or is marked as missing.</summary>
     public long ConfirmedAt()
     {
         _confirmedAt = clock.Now;
@@ -53,29 +53,29 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
 }
 
 /// <summary>A process that sends to an inbox.</summary>
-/// <param name="Since">When this member learned that.</param>
-/// <param name="IsPublisher">Whether it publishes the name. Otherwise it has only sent to this member.</param>
+/// <param name="Since">When this member learned that the process sends to the inbox.</param>
+/// <param name="IsPublisher">Whether the process publishes the name. Otherwise it has only sent direct messages to this member.</param>
 internal readonly record struct InboxSource(long Since, bool IsPublisher);
 
 /// <summary>The queue of one subscription.</summary>
-/// <param name="limit">The bytes at which it is full.</param>
-/// <param name="wake">Wakes its reader. It must not block, nor run the reader.</param>
+/// <param name="limit">The size in bytes at which the queue is full.</param>
+/// <param name="wake">Wakes the reader of the queue. This callback must not block, nor run the reader.</param>
 internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 {
-    // With each message, the time before which all that was published is ahead of it in the queue.
+    // Each message is stored with the inbox's confirmed time at its arrival. All messages published before that time are ahead of it in the queue.
     private readonly Queue<(SwimMessage Message, long ConfirmedAt)> _queue = [];
 
-    // The gaps in the queue after which their senders have nothing. Further gaps are added to them, which bounds their number.
+    // For each sender, the queued gap that is its last item. Further gaps of the sender are merged into that gap, which limits the number of gaps.
     private readonly Dictionary<NodeIdentity, SwimMessage> _openGaps = [];
     private long _bytes;
     private bool _isReaderWaiting;
 
-    // That time of the message which the reader has taken last, until it asks for the next.
+    // The confirmed time of the message that the reader dequeued last. It applies until the reader asks for the next message.
     private long? _takenConfirmedAt;
 
     public Inbox Inbox => inbox;
 
-    /// <summary>Set when the queue reaches its limit, and cleared when half of it is read.</summary>
+    /// <summary>Whether the queue is full. Set when the queue reaches its limit, and cleared when half of it is read.</summary>
     public bool IsFull { get; private set; }
 
     /// <summary>The bytes by which the queue exceeds its limit.</summary>
@@ -84,22 +84,24 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     /// <summary>The bytes that were read from the full queue since credit was last granted for them.</summary>
     public long FreedBytes { get; set; }
 
-    /// <summary>When all known publishers had begun to send to it (R20.4); null before.</summary>
+    /// <summary>When all known publishers had begun to send to this subscription (R20.4); null until then.</summary>
     public long? ReadyAt { get; private set; }
 
-    /// <summary>Completes with null when it is ready, and otherwise with the reason why it never will be. Its continuations run under the messenger's lock.</summary>
+    /// <summary>
+    /// Completes with null when the subscription is ready, or with the reason why it never will be. Continuations run under the messenger's lock.
+    /// </summary>
     public TaskCompletionSource<Exception?> Ready { get; } = new();
 
     public int UnreadMessages => _queue.Count(entry => entry.Message.Kind == SwimMessageKind.Message);
 
-    /// <summary>The reader has handled all that was published before this time, as far as it was queued at all.</summary>
+    /// <summary>The time before which the reader has handled every published message that has reached the queue.</summary>
     public long HandledUntil =>
         _takenConfirmedAt ?? (_queue.TryPeek(out var next) ? next.ConfirmedAt : MemberClock.Never);
 
-    /// <summary>Whether nothing more is added.</summary>
+    /// <summary>Whether the subscription has ended, so that nothing more is queued.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>How often a receiver of its name has returned. Any thread may read it.</summary>
+    /// <summary>How often a process that subscribes to the same name has come back after an absence. Any thread may read this property.</summary>
     public int Returns { get; private set; }
 
     public void CountReturn()
@@ -131,7 +133,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
         WakeReader();
     }
 
-    /// <summary>A count of null says that the number of missing messages is not known.</summary>
+    /// <summary>Queues a gap, or extends the sender's last gap. A count of null means that the number of missing messages is not known.</summary>
     public void AddGap(NodeIdentity sender, long? count)
     {
         if (_openGaps.TryGetValue(sender, out var gap))
@@ -145,7 +147,9 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
         _openGaps[sender] = gap;
     }
 
-    /// <summary>Returns null if the queue is empty. The reader is then woken by the next message, or by the end.</summary>
+    /// <summary>
+    /// Returns the next message; null if the queue is empty. The reader is then woken by the next message, or by the end of the subscription.
+    /// </summary>
     public SwimMessage? Dequeue()
     {
         if (!_queue.TryDequeue(out var entry))

@@ -1,16 +1,20 @@
 namespace Swim.Host;
 
-/// <summary>Asks the senders to a full queue to wait, and gives them credit as the queue is read (R20.5).</summary>
+/// <summary>
+/// Flow control at the receiver (R20.5). Asks the senders to wait while a queue is full, and grants them credit, a number of bytes that they may
+/// still send, as the queue is read.
+/// </summary>
 internal sealed class QueueCredit(Messenger messenger, MessengerState state)
 {
-    // How often the senders to a full queue get credit for what was read.
+    // The shortest interval between two grants of credit for one full queue.
     private const long GrantPeriod = 100 * TimeSpan.TicksPerMillisecond;
 
     private const long MaxExcess = 1L << 30;
 
     /// <summary>
-    /// What a sender has under way when it is asked to wait still arrives: its buffer, and one message more. Only a sender with a far larger
-    /// buffer than ours, or one that ignores the request, exceeds what is allowed here.
+    /// Whether a queue is so far over its limit that further messages are refused. What a sender has in flight when it is asked to wait still
+    /// arrives: its buffer, and one more message. Only a sender with a far larger buffer than this member's, or a sender that ignores the request,
+    /// causes an overflow.
     /// </summary>
     public bool IsOverflowing(Subscriber subscriber)
     {
@@ -45,7 +49,7 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>A status has carried the credit, so the next status must not grant it again.</summary>
+    /// <summary>Resets the credit that a status has just carried, so that the next status does not grant it again.</summary>
     public static void ClearGrants(PeerChannel channel)
     {
         foreach (var name in channel.FullHere.Keys)
@@ -55,7 +59,7 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
     }
 
     /// <summary>
-    /// Lets the senders to a full queue send half as much as was read. So the queue shrinks, and sends keep completing at the pace of a slow
+    /// Lets the senders to a full queue send half as many bytes as were read. So the queue shrinks, and sends keep completing at the pace of a slow
     /// reader, which may need minutes for half of its queue.
     /// </summary>
     private void GrantCredit(Inbox inbox)

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace Swim.Host;
 
-/// <summary>The subscriptions of this member: their queues, their readiness and their marks (R20.4, R20.6, R20.7).</summary>
+/// <summary>
+/// The subscriptions of this member: their queues, their readiness, and their marks, which report missing messages or the end of a sender (R20.4,
+/// R20.6, R20.7).
+/// </summary>
 internal sealed class Subscriptions(Messenger messenger, MessengerState state)
 {
     private readonly Dictionary<string, Inbox> _inboxes = new(StringComparer.Ordinal);
@@ -10,7 +13,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
 
     public IReadOnlyDictionary<string, Inbox> Inboxes => _inboxes;
 
-    /// <summary>Reads a name, and finds its inbox without making a string of it.</summary>
+    /// <summary>Reads a name, and returns its inbox without allocating a string; null if this member does not subscribe to the name.</summary>
     public Inbox? FindInbox(ref FieldReader reader)
     {
         var bytes = reader.ReadBytes(reader.ReadNumber<ushort>());
@@ -23,7 +26,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     }
 
     /// <param name="name">The name or topic.</param>
-    /// <param name="owner">Who uses it.</param>
+    /// <param name="owner">Who uses the name.</param>
     /// <param name="wake">Wakes the reader. It must not block, nor run the reader.</param>
     /// <exception cref="SwimMessageException">The offer has no room for another name.</exception>
     public Subscriber Subscribe(string name, NameOwner owner, Action wake)
@@ -63,7 +66,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         return subscriber;
     }
 
-    /// <summary>Ends a subscription. What it has not read is dropped, and the calls among that fail.</summary>
+    /// <summary>Ends a subscription. Its unread messages are dropped, and its unread calls fail.</summary>
     public void Unsubscribe(Subscriber subscriber)
     {
         var inbox = subscriber.Inbox;
@@ -104,7 +107,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>The next message or mark; null if there is none now. Calls whose callers no longer wait are left out.</summary>
+    /// <summary>Returns the next message, call or mark; null if the queue is empty. Calls whose callers no longer wait are skipped.</summary>
     public SwimMessage? Read(Subscriber subscriber)
     {
         SwimMessage? message;
@@ -122,7 +125,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         return message;
     }
 
-    /// <summary>R20.7: for how long it is not certain that the reader has handled all messages of the slowest publisher.</summary>
+    /// <summary>R20.7: returns the length of the recent period in which the reader may not have handled all messages of the slowest publisher.</summary>
     public TimeSpan UnconfirmedTime(Subscriber subscriber)
     {
         if (subscriber.ReadyAt is null || subscriber.HasEnded)
@@ -135,8 +138,8 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     }
 
     /// <summary>
-    /// Pings the publishers of a subscription that are late. The others are left alone, because one slow member would otherwise make all members
-    /// ping each other several times a second.
+    /// Pings the publishers of a subscription whose last confirmation is too old. The other publishers are not pinged, because one slow member would
+    /// otherwise make all members ping each other several times a second.
     /// </summary>
     public void RequestConfirmation(Subscriber subscriber, TimeSpan olderThan)
     {
@@ -150,7 +153,10 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>A process that is down can be reached again as soon as it connects, and no change of membership tells of that.</summary>
+    /// <summary>
+    /// Tells the subscribers of the names that a process receives that the process is back. They need this, because a process that is down can be
+    /// reached again as soon as it connects, and no change of membership reports that.
+    /// </summary>
     public void TellOfReturn(Peer peer)
     {
         foreach (var inbox in _inboxes.Values.Where(inbox => Transmissions.Receives(peer, inbox.Name)))
@@ -187,7 +193,8 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     {
         AddPublisher(channel, inbox);
 
-        // The record has been under way for some time, so the last message that went out without us is at least that old.
+        // A subscriber gets a gap if the last message that was published without this member may be newer than the subscriber's readiness. The
+        // Started record has been in flight for some time, so that message is at least ticksSinceMissed old.
         foreach (var subscriber in inbox.Subscribers)
         {
             if (subscriber.ReadyAt is { } readyAt && ticksSinceMissed <= (ulong)(state.Now - readyAt))
@@ -209,7 +216,10 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>The process stays a publisher of the topic, but one that no longer vouches for this subscription.</summary>
+    /// <summary>
+    /// Handles an Ended record. The process stays a publisher of the topic, but its echoes no longer confirm that this subscription has missed
+    /// nothing.
+    /// </summary>
     public void OnEnded(PeerChannel channel, Inbox? inbox)
     {
         if (inbox is not null)
@@ -219,7 +229,10 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>The other end has forgotten the channel, so it vouches for no subscription until it starts that again.</summary>
+    /// <summary>
+    /// Forgets which topics the other end has started, because that end has forgotten the channel. Its echoes confirm no subscription until it starts
+    /// the topic again.
+    /// </summary>
     public static void ForgetStarted(PeerChannel channel) => channel.Started.Clear();
 
     public void Deliver(PeerChannel channel, Inbox inbox, TraceHeaders trace, ReadOnlySpan<byte> payload)
@@ -253,7 +266,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
         inbox.Subscribers.ForEach(subscriber => subscriber.AddGap(channel.Peer.Identity, count));
     }
 
-    /// <summary>Tells the subscribers that a process sends to that it is gone.</summary>
+    /// <summary>Queues a Farewell or Vanished mark for each subscription to which the process at the other end sends.</summary>
     public void MarkEnd(PeerChannel channel, bool isFarewell)
     {
         foreach (var inbox in _inboxes.Values)
@@ -263,7 +276,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
                 continue;
             }
 
-            // A publisher that never learned of the subscription cannot vouch for it.
+            // A publisher that never learned of the subscription cannot confirm that nothing is missing, so its farewell counts as Vanished.
             var isWhole = isFarewell && (!source.IsPublisher || channel.Started.Contains(inbox.Name));
             var kind = isWhole ? SwimMessageKind.Farewell : SwimMessageKind.Vanished;
             var mark = new SwimMessage(kind, inbox.Name, channel.Peer.Identity, default)
@@ -273,7 +286,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
             };
             inbox.Subscribers.ForEach(subscriber => subscriber.Add(mark));
 
-            // Only now, because the process must count as unconfirmed until the reader has handled the mark.
+            // The source is removed only after the mark is queued, because the process must count as unconfirmed until the reader has handled the mark.
             inbox.Sources.Remove(channel);
             CheckReady(inbox);
         }

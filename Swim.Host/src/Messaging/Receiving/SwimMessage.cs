@@ -98,7 +98,7 @@ public sealed class SwimMessage
     /// </summary>
     public bool HasSenderEnded { get; init; }
 
-    /// <summary>Whether the sender has itself said that it ends, so that no network fault can have forged it.</summary>
+    /// <summary>Whether the sender itself has announced its end, so that the mark cannot be the result of a network fault.</summary>
     internal bool HasSenderSaidFarewell { get; init; }
 
     /// <summary>The trace context of the sender, or the default value if it had none.</summary>

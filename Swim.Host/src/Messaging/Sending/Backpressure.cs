@@ -3,10 +3,13 @@ namespace Swim.Host;
 /// <summary>Makes a message wait while its receiver has no room, and skips subscribers that are too slow (R20.5).</summary>
 internal sealed class Backpressure(Messenger messenger, MessengerState state)
 {
-    // After a publish has waited in vain, the subscriber is not waited for during this many times that wait.
+    // After a publish has timed out on a subscriber, publishes do not wait for that subscriber during this multiple of the timeout.
     private const int SkipFactor = 10;
 
-    /// <summary>Puts a message into a channel, or into its lane. A publish that must not wait skips the channel.</summary>
+    /// <summary>
+    /// Puts a message into the outbox of a channel, or else into the lane where the messages of its name wait for room. A publish that must not wait
+    /// skips the channel.
+    /// </summary>
     public void Offer(PeerChannel channel, Transmission transmission)
     {
         var name = transmission.Name;
@@ -30,7 +33,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
             transmission.Waiters ??= [];
             transmission.Waiters.Add(lane.Waiters.AddLast(new Waiter(lane, transmission)));
 
-            // Only a status of the receiver ends the wait, and the connection may have been closed since the last one.
+            // The channel reconnects, because only a status of the receiver ends the wait, and the connection may have been closed since the last status.
             if (channel is { IsLocal: false, IsConnected: false })
             {
                 messenger.Channels.Reconnect(channel);
@@ -46,7 +49,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>A gap takes the place of a publish in the order of a channel.</summary>
+    /// <summary>Skips a channel for one publish. The subscriber gets a gap in place of the message.</summary>
     public void Skip(PeerChannel channel, string topic)
     {
         var lane = LaneOf(channel, topic);
@@ -54,7 +57,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         state.Telemetry.Dropped(topic);
     }
 
-    /// <summary>Lets waiters into a channel while it has room. The lanes take turns, so that a busy name starves no other.</summary>
+    /// <summary>Moves waiting messages into the outbox while the channel has room. The lanes take turns, so that a busy name starves no other name.</summary>
     public void AdmitWaiters(PeerChannel channel)
     {
         channel.ReopenOutboxIfHalfFree(state.Options.BufferBytes);
@@ -87,7 +90,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
             {
                 Admit(channel, lane, transmission);
 
-                // A call to this member itself may have ended already, which has taken it out of the lane.
+                // A call to this member itself may have ended already, which has removed it from the lane.
                 if (first.List is not null)
                 {
                     lane.Remove(first, isMissed: false);
@@ -140,7 +143,10 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>A publish that is behind others waits on while its lanes move, so that a burst does not cost a healthy subscriber a gap.</summary>
+    /// <summary>
+    /// Skips the subscribers whose lanes have been blocked for too long. A publish that is behind other messages keeps waiting while its lanes make
+    /// progress, so that a burst does not cause a gap at a healthy subscriber.
+    /// </summary>
     public void SkipSlowSubscribers(Transmission transmission)
     {
         transmission.Deadline = MemberClock.Never;
@@ -184,7 +190,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Ends the waits for a process that is gone. Publishes skip it, and all others fail.</summary>
+    /// <summary>Ends the messages that wait for a process that is gone. Publishes skip the process, and sends and calls fail.</summary>
     public void FailWaiters(PeerChannel channel)
     {
         foreach (var lane in channel.Lanes.Values)
@@ -201,7 +207,10 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Counts a transmission among the bytes that wait, once. The first always fits, however long it is.</summary>
+    /// <summary>
+    /// Counts a transmission toward MaxWaitingBytes, once, and returns whether it fits. The first waiting transmission always fits, however long it
+    /// is.
+    /// </summary>
     public bool TryReserve(Transmission transmission)
     {
         var bytes = transmission.Size + 4 * MessageBounds.Overhead;
@@ -233,7 +242,10 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     private static Lane LaneOf(PeerChannel channel, string name) =>
         channel.Lanes.GetValueOrDefault(name) ?? (channel.Lanes[name] = new Lane(channel, name));
 
-    /// <summary>R20.12: the call of a feature does not wait for the outbox, because the application can keep that full without end.</summary>
+    /// <summary>
+    /// Whether a channel can accept a message now. R20.12: the call of a feature may exceed the usual limit of the outbox, because the application
+    /// can keep the outbox full indefinitely.
+    /// </summary>
     private bool HasRoom(PeerChannel channel, string name, Transmission? transmission)
     {
         var hasRoomInOutbox =
@@ -244,7 +256,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
             );
         var isPublish = transmission is null or { Kind: RecordKind.Published };
 
-        // A publish usually takes no credit, because a subscriber that reads slowly must not set the pace for all others.
+        // A publish usually may not use credit, because a subscriber that reads slowly must not set the pace for all other subscribers.
         return hasRoomInOutbox
             && (channel.CreditFor(name) is not { } credit || (credit > 0 && (!isPublish || IsPaced(name))));
     }

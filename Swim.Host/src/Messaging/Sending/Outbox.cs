@@ -1,18 +1,18 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The numbered records of a channel that the other end has not acknowledged (R20.3). A number is the count of the records before it.
-/// The array of a published record is shared by all outboxes, and never changed.
+/// The numbered records of a channel, such as messages and replies, that the other end has not acknowledged (R20.3). A record's number is the count
+/// of the records before it. The array of a published record is shared by all outboxes, and never changed.
 /// </summary>
 internal sealed class Outbox
 {
     private const int FirstCapacity = 16;
 
-    // A ring whose length is a power of two.
+    // A ring buffer whose length is a power of two.
     private byte[][] _records = new byte[FirstCapacity][];
     private long _next;
 
-    /// <summary>The number of the oldest record, which is the count of acknowledged ones.</summary>
+    /// <summary>The number of the oldest unacknowledged record, which is also the count of the acknowledged records.</summary>
     public long First { get; private set; }
 
     /// <summary>The count of the records that were ever given to a connection.</summary>
@@ -47,7 +47,7 @@ internal sealed class Outbox
         return record;
     }
 
-    /// <summary>Drops the records that the other end has. Returns false for a count that it cannot truthfully report.</summary>
+    /// <summary>Removes the records that the other end has received. Returns false if the count has fallen, or exceeds the records that were sent.</summary>
     public bool TryAcknowledge(ulong received)
     {
         if (received < (ulong)First || received > (ulong)Transmitted)
@@ -65,10 +65,10 @@ internal sealed class Outbox
         return true;
     }
 
-    /// <summary>A new connection sends all records again that are not acknowledged.</summary>
+    /// <summary>Marks all unacknowledged records as unsent, so that a new connection sends them again.</summary>
     public void Rewind() => _next = First;
 
-    /// <summary>Puts another record under the same number. The other end gets one of the two, so the numbers stay in step.</summary>
+    /// <summary>Puts another record under the same number. The other end receives either the old or the new record, so both ends keep the same count.</summary>
     public void Replace(long number, byte[] record)
     {
         if (number >= First && number < End)
@@ -88,7 +88,7 @@ internal sealed class Outbox
         _next = 0;
     }
 
-    /// <summary>Frees the ring of a burst that is over.</summary>
+    /// <summary>Shrinks the ring buffer if the outbox is empty, to free the memory of a past burst.</summary>
     public void Trim() => _records = IsEmpty ? new byte[FirstCapacity][] : _records;
 
     private static int CostOf(byte[] record) => record.Length + MessageBounds.Overhead;

@@ -7,7 +7,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
 
     public IEnumerable<string> Topics => _publications.Keys;
 
-    /// <summary>Returns the error if the offer has no room for another name.</summary>
+    /// <summary>Registers a topic that this member publishes. Returns an error if the offer has no room for another name, and otherwise null.</summary>
     public SwimMessageException? TryAddPublication(string topic)
     {
         if (_publications.ContainsKey(topic))
@@ -31,7 +31,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         return null;
     }
 
-    /// <summary>The processes to which a message of this name can go now.</summary>
+    /// <summary>Returns the processes that can receive a message of this name now.</summary>
     public NodeIdentity[] ReceiversOf(string name) =>
         [
             .. state
@@ -40,7 +40,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
                 .Select(peer => peer.Identity),
         ];
 
-    /// <summary>This member has a new identity, under which no message has gone out yet.</summary>
+    /// <summary>Resets the counts of published messages, because this member has a new identity, under which it has published nothing yet.</summary>
     public void ResetCounts()
     {
         foreach (var publication in _publications.Values)
@@ -65,10 +65,10 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Whether another member is known to subscribe to a topic that this one publishes.</summary>
+    /// <summary>Whether another member is known to subscribe to a topic that this member publishes.</summary>
     public bool HasSubscribers(string topic) => _publications[topic].Subscribers.Any(one => !one.IsLocal);
 
-    /// <summary>Brings what goes to a process and what is expected from it in line with its offer.</summary>
+    /// <summary>Updates which topics are sent to a process, and which topics are expected from it, according to the process's offer.</summary>
     public void MatchTopics(Peer peer)
     {
         var fed = peer.Channel?.Feeds.Keys ?? Enumerable.Empty<string>();
@@ -106,8 +106,8 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     }
 
     /// <summary>
-    /// Begins or ends to send a topic to a process. The Started record precedes the first message. It says how long ago the last message
-    /// went out without that process, which can then tell whether it has missed any. That needs no common clock.
+    /// Starts or stops sending a topic to a process, according to its offer. The Started record precedes the first message, and says how long ago the
+    /// last message was published without that process. The process can then tell whether it has missed a message, without a common clock.
     /// </summary>
     private void MatchFeed(Peer peer, string topic)
     {
@@ -154,8 +154,8 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     }
 
     /// <summary>
-    /// Stops sending a topic to a process, and tells it so. Its subscription may live on, if this member has given it up or has an outdated
-    /// offer of it, and then it must not take later echoes as proof that it misses nothing.
+    /// Stops sending a topic to a process, and tells the process with an Ended record. Its subscription may still exist, if this member has given up
+    /// the process or knows only an outdated offer. The process must then not treat later echoes as proof that it has missed nothing.
     /// </summary>
     private void EndFeed(PeerChannel channel, string topic)
     {
@@ -181,10 +181,10 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     {
         public HashSet<PeerChannel> Subscribers { get; } = [];
 
-        /// <summary>The messages that went out under this member's present identity.</summary>
+        /// <summary>The number of messages that were published under this member's present identity.</summary>
         public long Count { get; set; }
 
-        /// <summary>When the last of them went out.</summary>
+        /// <summary>When the last message was published.</summary>
         public long PublishedAt { get; set; }
     }
 }

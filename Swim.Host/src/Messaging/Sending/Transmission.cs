@@ -14,42 +14,42 @@ internal sealed class Transmission(
     public string Name => name;
     public ulong CallId => callId;
 
-    /// <summary>Its bytes. They are released once it is in an outbox.</summary>
+    /// <summary>The encoded message. A call releases these bytes once its record is in an outbox.</summary>
     public byte[] Record { get; set; } = record;
 
-    /// <summary>The record that precedes it, and is released with it; empty if it has no baggage.</summary>
+    /// <summary>The record with the trace baggage, which precedes the message and is released with it; empty if the message has no baggage.</summary>
     public byte[] Baggage { get; set; } = [];
 
     public int Size => Record.Length + Baggage.Length;
 
-    /// <summary>The member that it goes to; null for a publish, and until that is known.</summary>
+    /// <summary>The member that receives the message; null for a publish, and until the receiver is known.</summary>
     public NodeIdentity? Receiver { get; set; } = target.Identity;
 
-    /// <summary>The limits that it counts against. They are set when it begins.</summary>
+    /// <summary>The limits that the transmission counts against. They are set when the transmission begins.</summary>
     public Allowance Allowance { get; set; } = null!;
 
     public TimeSpan Timeout { get; set; }
     public long Deadline { get; set; }
 
-    /// <summary>When the wait for gossip about its receiver ends; null while this member joins.</summary>
+    /// <summary>When the wait for gossip about the receiver ends; null while this member joins.</summary>
     public long? RouteBy { get; set; }
 
-    /// <summary>Its place among all that have not ended; null if it never had to wait.</summary>
+    /// <summary>The node in the list of the transmissions that have not ended; null if this transmission never had to wait.</summary>
     public LinkedListNode<Transmission>? Pending { get; set; }
 
-    /// <summary>Its place among those that have no receiver yet.</summary>
+    /// <summary>The node in the list of the transmissions that have no receiver yet.</summary>
     public LinkedListNode<Transmission>? Unrouted { get; set; }
 
-    /// <summary>Its places in lanes: one for each receiver that has no room for it yet.</summary>
+    /// <summary>The nodes in the lanes where the message waits: one node for each receiver that has no room yet.</summary>
     public HashSet<LinkedListNode<Waiter>>? Waiters { get; set; }
 
-    /// <summary>What it adds to the bytes that wait.</summary>
+    /// <summary>The bytes that this transmission counts toward MaxWaitingBytes.</summary>
     public int WaitingBytes { get; set; }
 
     /// <summary>For a call in an outbox, the channel and the number of its record.</summary>
     public (PeerChannel Channel, long Number)? Sent { get; set; }
 
-    /// <summary>Whether it is a call that was given to a connection.</summary>
+    /// <summary>Whether the transmission is a call that was given to a connection, or delivered to this process itself.</summary>
     public bool MayHaveArrived =>
         Sent is var (channel, number) && (channel.IsLocal || number < channel.Outbox.Transmitted);
 
@@ -57,10 +57,12 @@ internal sealed class Transmission(
     public Exception? Failure { get; private set; }
     public ReadOnlyMemory<byte> Reply { get; private set; }
 
-    /// <summary>Is called at its end, in the middle of a step of the messenger. Most messages are accepted at once, and need none.</summary>
+    /// <summary>
+    /// Is called when the transmission ends, in the middle of a step of the messenger. Most messages are accepted at once, and need no callback.
+    /// </summary>
     public Action? Ended { get; set; }
 
-    /// <summary>The same message for one member, as a transmission that has not begun.</summary>
+    /// <summary>Returns a new transmission of the same message to the given member.</summary>
     public Transmission To(NodeIdentity member) =>
         new(kind, member, name, callId, Record) { Baggage = Baggage };
 
@@ -76,20 +78,20 @@ internal sealed class Transmission(
 /// <summary>Sends the reply to a call, from any thread.</summary>
 internal delegate void ReplySender(IncomingCall call, byte[] record);
 
-/// <summary>A call of another member, or of this one, that has no reply yet.</summary>
+/// <summary>A received call that has no reply yet. The caller may be another member, or this member itself.</summary>
 internal sealed class IncomingCall(PeerChannel channel, ulong id, Allowance allowance)
 {
     public PeerChannel Channel => channel;
     public Allowance Allowance => allowance;
     public ulong Id => id;
 
-    /// <summary>Whether it was replied to, or its caller no longer waits.</summary>
+    /// <summary>Whether the call has a reply, or its caller no longer waits.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>Set by the reader that takes the call. It is called when the caller no longer waits, and must not block.</summary>
+    /// <summary>Is called when the caller no longer waits, and must not block. The reader that dequeues the call sets this callback.</summary>
     public Action? Aborted { get; set; }
 
-    /// <summary>Set by the reader that takes the call.</summary>
+    /// <summary>Sends the reply. The reader that dequeues the call sets this callback.</summary>
     public ReplySender? Sender { get; set; }
 
     public void Reply(CallOutcome outcome, ReadOnlySpan<byte> payload)

@@ -1,9 +1,10 @@
 namespace Swim.Host;
 
-/// <summary>Begins and ends transmissions, and finds their receivers (R20.1).</summary>
+/// <summary>Begins and ends transmissions, which are sends, publishes and calls, and finds their receivers (R20.1).</summary>
 internal sealed class Transmissions(Messenger messenger, MessengerState state)
 {
-    // A service may take long to start, and a first instance waits for AloneAfter. A message must not fail for either.
+    // The shortest time for which a send or a publish waits for the join. It is long, because a service may start slowly, and a first instance waits
+    // for AloneAfter.
     private static readonly TimeSpan JoinWait = TimeSpan.FromMinutes(2);
 
     private readonly LinkedList<Transmission> _pending = [];
@@ -12,14 +13,14 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
     /// <summary>A copy of the transmissions that have had to wait and have not ended.</summary>
     public List<Transmission> Pending => [.. _pending];
 
-    /// <summary>A copy of those among them that have no receiver yet.</summary>
+    /// <summary>A copy of the pending transmissions that have no receiver yet.</summary>
     public List<Transmission> Unrouted => [.. _unrouted];
 
-    // A member that has just joined or subscribed is known to all within this time.
+    // How long a message waits for an unknown receiver. A member that has just joined or subscribed is known to all members within this time.
     private TimeSpan GossipTime =>
         TimeSpan.FromTicks(Math.Max(2 * state.Own!.ProbePeriod.Ticks, TimeSpan.TicksPerSecond));
 
-    /// <summary>Begins a send, a publish or a call. It has usually ended on return, unless it is a call.</summary>
+    /// <summary>Begins a send, a publish or a call. A send or a publish has usually ended when this method returns.</summary>
     public void Begin(Transmission transmission, TimeSpan timeout)
     {
         transmission.Timeout = timeout;
@@ -54,14 +55,14 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Ends a transmission before its time. The subscribers that a publish has not reached get a gap.</summary>
+    /// <summary>Cancels a transmission. The subscribers that a publish has not reached get a gap.</summary>
     public void Cancel(Transmission transmission, Exception reason)
     {
         messenger.Calls.WithdrawCall(transmission);
         End(transmission, reason);
     }
 
-    /// <summary>The member has joined, so the time of the messages that have waited for that begins.</summary>
+    /// <summary>Starts the timeouts of the sends and publishes that have waited for the join, and routes the waiting transmissions.</summary>
     public void BeginTimeouts()
     {
         foreach (var transmission in _unrouted.Where(one => one.Kind != RecordKind.Call))
@@ -151,7 +152,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
             _ => null,
         };
 
-    /// <summary>Returns false if the transmission must wait until more is known of the cluster.</summary>
+    /// <summary>Hands a transmission to its receivers, or fails it. Returns false if the transmission must wait until more is known of the cluster.</summary>
     private bool TryRoute(Transmission transmission)
     {
         if (state.Own is { HasPort: false })
@@ -197,7 +198,10 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
         return true;
     }
 
-    /// <summary>R20.1: a voter that has withdrawn its offer must still be asked, or its holder would lose the quorum.</summary>
+    /// <summary>
+    /// Whether a transmission may be sent to a peer. R20.1: the call of a feature also goes to a peer that has withdrawn its offer, because the
+    /// holder of a lease would lose its quorum if it could not ask such a voter.
+    /// </summary>
     private static bool Accepts(Peer peer, Transmission transmission) =>
         Receives(peer, transmission.Name)
         || (transmission.Allowance.IsOfFeature && peer is { HadOffer: true, Offer.SpeaksChannels: false });

@@ -4,13 +4,13 @@ using System.Net.Sockets;
 namespace Swim.Host;
 
 /// <summary>
-/// Moves bytes between a <see cref="ChannelConnection"/> and its TCP socket, on the member's <see cref="SocketThread"/>. A write begins as
-/// soon as there is a record, so batches form only while that thread is busy. After a small batch the next write waits for a moment, because
-/// a thread that keeps pace with a fast sender would spend most of its time in calls to the system. Any fault closes the connection.
+/// Moves bytes between a <see cref="ChannelConnection"/> and its TCP socket, on the member's <see cref="SocketThread"/>. A write begins as soon as
+/// there is a record, so batches form only while that thread is busy. After a small batch the next write is briefly delayed, because a thread that
+/// keeps pace with a fast sender would spend most of its time in system calls. Any error closes the connection.
 /// </summary>
 internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 {
-    // After so many frames the other sockets get their turn.
+    // The most frames that one socket writes before the other sockets get their turn.
     private const int MaxFramesInRow = 2;
 
     private readonly MessengerDriver _driver;
@@ -18,12 +18,12 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     private readonly StreamTransport _streams;
     private readonly Action _write;
 
-    // The driver's lock guards the setting of these.
+    // These fields are set only under the driver's lock.
     private ChannelConnection _connection = null!;
     private Socket? _socket;
     private volatile bool _isClosed;
 
-    // Only the thread uses these.
+    // Only the socket thread uses these fields.
     private ReadOnlyMemory<byte> _unwritten;
     private SocketError _writeError;
     private bool _isConnecting;
@@ -40,14 +40,14 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
     public bool WantsToWrite => (_isConnecting || !_unwritten.IsEmpty) && !_isClosed;
 
-    /// <summary>Called under the driver's lock.</summary>
+    /// <summary>Begins to connect on the socket thread. The caller must hold the driver's lock.</summary>
     public void Connect(ChannelConnection connection, IPEndPoint remote)
     {
         _connection = connection;
         _thread.Post(() => BeginToConnect(remote));
     }
 
-    /// <summary>Called under the driver's lock.</summary>
+    /// <summary>Adopts an accepted socket, and begins its handshake. The caller must hold the driver's lock.</summary>
     public void Accept(Messenger messenger, Socket socket, byte[] firstFrame)
     {
         _socket = socket;
@@ -68,15 +68,16 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
 
         try
         {
-            // The other end learns of it now, even if the process ends before the thread has closed the socket.
+            // The shutdown tells the other end at once, even if this process ends before the socket thread has closed the socket.
             socket.Shutdown(SocketShutdown.Both);
         }
         catch (SocketException)
         {
-            // It is not connected, or the other end has reset it already.
+            // The socket is not connected, or the other end has reset the connection already.
         }
 
-        // .NET resets a connection that is closed while a thread waits for it, which can discard the bytes that were written last.
+        // The socket thread does the closing, because .NET resets a connection that is closed while a thread waits for it, which can discard the
+        // bytes that were written last.
         _thread.Post(() => _thread.Close(socket));
     }
 
@@ -94,7 +95,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     {
         try
         {
-            // Only this thread touches the room, so it needs no lock.
+            // Only this thread touches the receive buffer, so the read needs no lock.
             var count = _socket!.Receive(_connection.Frames.Room.Span, SocketFlags.None, out var error);
 
             if (count > 0)
@@ -108,7 +109,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             }
             else if (error != SocketError.WouldBlock)
             {
-                // The system reports a reset once. If a write has got that report, the read sees only the end of the stream.
+                // The operating system reports a reset only once. If a write has received that report, the read sees only the end of the stream.
                 Fail(error == SocketError.Success ? _writeError : error);
             }
         }
@@ -214,7 +215,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
             var count = _socket!.Send(_unwritten.Span, SocketFlags.None, out var error);
             _streams.Network?.Traffic.CountBytes(_socket, count, isSent: true);
 
-            // The next read meets the fault too, after what the other end has sent before, such as its farewell.
+            // The error is only stored. A read fails too, but first receives what the other end has sent before, such as its farewell.
             if (error is not (SocketError.Success or SocketError.WouldBlock))
             {
                 _writeError = error;
@@ -245,7 +246,9 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         return scope.Messenger.Writer.DequeueOutput(_connection);
     }
 
-    /// <summary>An exception that is none of the socket can come from the application's listener of a metric.</summary>
+    /// <summary>
+    /// Ends the connection after an exception. An exception other than a SocketException can come from the application's listener of a metric.
+    /// </summary>
     private void Fail(Exception exception) =>
         Fail((exception as SocketException)?.SocketErrorCode ?? SocketError.Fault);
 

@@ -7,8 +7,8 @@ namespace Swim.Host;
 internal delegate IChannelSocket Dialer(ChannelConnection connection, NodeIdentity to);
 
 /// <summary>
-/// Drives a <see cref="Messenger"/>. Callers, sockets and the timer call it under one lock, on their own threads. The socket thread
-/// then writes the queued bytes to TCP. No call to the system is made under that lock, except to wake a thread or to close a socket.
+/// Drives a <see cref="Messenger"/>. Callers, sockets and the timer call the messenger under one lock, on their own threads. The socket thread then
+/// writes the queued bytes to TCP. No system call is made under that lock, except to wake a thread or to close a socket.
 /// </summary>
 #pragma warning disable CA1001 // The timer is disposed when the messenger closes.
 internal sealed class MessengerDriver : IMessengerEffects
@@ -47,7 +47,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     /// <summary>The latest offer of the messenger. Any thread may read it.</summary>
     public MemberOffer? Offer => _offer;
 
-    /// <summary>Gives the messenger its member. Until then its subscriptions are not announced, and its messages wait.</summary>
+    /// <summary>Attaches the messenger to its member. Until then the messenger's subscriptions are not announced, and its messages wait.</summary>
     public void Attach(
         Dialer dial,
         Action<MemberOffer> declare,
@@ -69,7 +69,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         }
     }
 
-    /// <summary>Takes the lock, and sets the messenger's clock. Disposing the result sets the timer, and releases the lock.</summary>
+    /// <summary>Acquires the lock, and sets the messenger's clock. Disposing the result sets the timer, and releases the lock.</summary>
     public LockScope Enter()
     {
         LockOrder.Check(this, LockRank.Messenger);
@@ -80,12 +80,12 @@ internal sealed class MessengerDriver : IMessengerEffects
     }
 
     /// <summary>
-    /// R20.9: as <see cref="Enter"/>, but the messenger first does what has been posted. The queue may be late or lack a thread, and the
+    /// R20.9: acquires the lock as <see cref="Enter"/> does, and then runs the posted actions. The queue may be late or lack a thread, and the
     /// messenger would then not know a publisher that the caller already sees as a member.
     /// </summary>
     public LockScope EnterUpToDate()
     {
-        // A listener of a metric can call from within the messenger, whose state is half changed at that moment.
+        // A nested call runs no posted actions. It can come from the listener of a metric, while the messenger's state is half changed.
         var due = _lock.IsHeldByCurrentThread ? 0 : _posted.Count;
         var scope = Enter();
 
@@ -97,7 +97,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         return scope;
     }
 
-    /// <summary>Has the messenger do something soon, in the order of the calls. It never waits for the lock.</summary>
+    /// <summary>Queues an action for the messenger, without waiting for the lock. The actions run in order.</summary>
     public void Post(Action<Messenger> action)
     {
         _posted.Enqueue(action);
@@ -108,14 +108,14 @@ internal sealed class MessengerDriver : IMessengerEffects
         });
     }
 
-    /// <summary>Has the messenger do something now, for a thread that must not get an exception.</summary>
+    /// <summary>Runs an action on the messenger now. An exception closes the messenger, and does not reach the calling thread.</summary>
     public void Run(Action<Messenger> action)
     {
         using var scope = Enter();
         RunGuarded(action);
     }
 
-    /// <summary>Returns a dialer for real sockets, and takes the channels that arrive at this transport.</summary>
+    /// <summary>Returns a dialer for real sockets, and accepts the channel connections that arrive at this transport.</summary>
     public Dialer Use(StreamTransport? streams, SocketThread sockets)
     {
         streams?.ChannelArrived = (socket, firstFrame) =>
@@ -187,7 +187,10 @@ internal sealed class MessengerDriver : IMessengerEffects
         }
     }
 
-    /// <summary>An exception on a thread of the member would end the process. It can come from the user's listener of a metric.</summary>
+    /// <summary>
+    /// Runs an action, and closes the messenger if the action throws, because an exception on a thread of the member would end the process. Such an
+    /// exception can come from the user's listener of a metric.
+    /// </summary>
     private void RunGuarded(Action<Messenger> action)
     {
         try
@@ -196,14 +199,14 @@ internal sealed class MessengerDriver : IMessengerEffects
         }
         catch (Exception exception)
         {
-            // Its state may be half changed, so it must not continue as if its promises held.
+            // The messenger's state may be half changed, so it must not continue as if its guarantees still held.
             Failed?.Invoke(exception);
             Log.MessengerFailed(_logger, exception);
             RunGuarded(messenger => messenger.Stopping.Close());
         }
     }
 
-    /// <summary>The time in which one thread may call the messenger.</summary>
+    /// <summary>Holds the driver's lock until it is disposed, and gives access to the messenger meanwhile.</summary>
     public readonly ref struct LockScope(MessengerDriver driver)
     {
         public Messenger Messenger => driver._messenger;

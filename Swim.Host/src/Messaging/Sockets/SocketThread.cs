@@ -3,25 +3,25 @@ using System.Net.Sockets;
 
 namespace Swim.Host;
 
-/// <summary>A socket that does not block, and what serves it.</summary>
+/// <summary>The handler of one non-blocking socket, which the <see cref="SocketThread"/> calls when the socket is ready.</summary>
 internal interface IServedSocket
 {
     bool WantsToRead { get; }
 
-    /// <summary>Whether it connects, or has bytes for which the system had no room.</summary>
+    /// <summary>Whether the socket is connecting, or has bytes for which the operating system had no room.</summary>
     bool WantsToWrite { get; }
 
-    /// <summary>The socket is readable or has failed. It must not throw.</summary>
+    /// <summary>Handles a socket that is readable or has failed. This method must not throw.</summary>
     void Read();
 
-    /// <summary>The socket is writable or has failed to connect. It must not throw.</summary>
+    /// <summary>Handles a socket that is writable or has failed to connect. This method must not throw.</summary>
     void Write();
 }
 
 /// <summary>
-/// R20.13: one thread for all sockets of a member's channels and of its checks of ports. The asynchronous operations of sockets cannot serve,
-/// because they complete on the thread pool. Only its own work may add and close sockets. It begins with its first work, and ends while it has
-/// no socket, so it needs no disposal.
+/// R20.13: one thread for all sockets of a member's channels and port checks. Asynchronous socket operations are unsuitable, because they complete on
+/// the thread pool. Only work that runs on this thread may add and close sockets. The thread starts with its first work item, and ends when it is
+/// idle and has no socket, so it needs no disposal.
 /// </summary>
 #pragma warning disable CA1001 // The socket that wakes it is closed with the last other one, and the event has no handle of the system.
 internal sealed class SocketThread : ISerialQueue
@@ -29,13 +29,13 @@ internal sealed class SocketThread : ISerialQueue
 {
     private const int IdleMilliseconds = 2000;
 
-    // So many pieces of work run before the sockets get their turn.
+    // The most work items that run before the sockets get their turn.
     private const int MaxInRow = 64;
 
-    // How often it looks for work if the process has no handle left for a socket that wakes it.
+    // The interval at which the thread polls for work if the process has no handle left for a wake-up socket.
     private const int UnwakeableMilliseconds = 10;
 
-    // How often it tries to open that socket meanwhile.
+    // The interval between attempts to open the wake-up socket.
     private const int OpenWakeMilliseconds = 1000;
 
     private static readonly TimeSpan ReplyWait = TimeSpan.FromMicroseconds(50);
@@ -60,10 +60,10 @@ internal sealed class SocketThread : ISerialQueue
         Sleeping,
     }
 
-    /// <summary>Opens the socket that wakes it, or returns null. Tests replace it.</summary>
+    /// <summary>Opens the socket that wakes the thread, or returns null. Tests replace this function.</summary>
     public Func<Socket?> TryOpenWake { get; init; } = WakeSocket.TryOpen;
 
-    /// <summary>A socket sets it when it has read a message. The thread then stays awake for a moment.</summary>
+    /// <summary>Set by a socket that has read a message. The thread then stays awake for a moment, in case a reply follows.</summary>
     public bool ExpectsReply { get; set; }
 
     private bool HasWork => !_posted.IsEmpty;
@@ -72,7 +72,7 @@ internal sealed class SocketThread : ISerialQueue
     {
         _posted.Enqueue(work);
 
-        // Either the thread sees the work before it sleeps, or this sees that it sleeps.
+        // Either the thread sees the work before it sleeps, or this exchange sees that the thread sleeps.
         switch (Interlocked.Exchange(ref _activity, Activity.Running))
         {
             case Activity.Sleeping:
@@ -84,18 +84,18 @@ internal sealed class SocketThread : ISerialQueue
         }
     }
 
-    /// <summary>Runs work after 100 microseconds, or sooner if other work comes. Only this thread's own work may call it.</summary>
+    /// <summary>Runs work after 100 microseconds, or sooner if other work is posted. Only work that runs on this thread may call this method.</summary>
     public void PostDelayed(Action work) => _delayed.Enqueue(work);
 
     public ITimer CreateTimer(TimeProvider clock, Action ring) =>
         ThreadStarter.Shared.CreateTimer(clock, Post, ring);
 
-    /// <summary>Whether the thread has no work, and no socket would give it any. Any thread may call it.</summary>
+    /// <summary>Whether the thread has no work, and no socket is ready. Any thread may call this method.</summary>
     public bool IsIdle()
     {
         lock (_served)
         {
-            // The sockets come first, because the thread runs before it takes what they have.
+            // The sockets are checked first, because the thread changes to Running before it reads their data.
             return !_served.Any(one =>
                     one.Value.WantsToWrite
                     || one.Key.Poll(0, SelectMode.SelectRead)
@@ -169,7 +169,9 @@ internal sealed class SocketThread : ISerialQueue
     private bool TryEnd() =>
         Interlocked.CompareExchange(ref _activity, Activity.Ended, Activity.Sleeping) == Activity.Sleeping;
 
-    /// <summary>It serves the sockets here and not in its sleep, so that the work which that posts needs no wake-up.</summary>
+    /// <summary>
+    /// Serves the sockets that are ready. This happens here and not in <see cref="Sleep"/>, so that work which the sockets post needs no wake-up.
+    /// </summary>
     private void ServeSockets()
     {
         if (!_hasSlept && HasWork)
@@ -181,7 +183,7 @@ internal sealed class SocketThread : ISerialQueue
         Serve();
         OpenWake();
 
-        // A message often causes a write a moment later, such as a reply. Waking this thread for it would take longer than that moment.
+        // The thread spins briefly, because a message often causes a write, such as a reply, sooner than the thread could be woken.
         if (ExpectsReply)
         {
             ExpectsReply = false;
@@ -202,7 +204,7 @@ internal sealed class SocketThread : ISerialQueue
         }
     }
 
-    /// <summary>It yields the core and does not sleep, because the shortest sleep is a millisecond.</summary>
+    /// <summary>Spins until there is work or the limit has passed. The thread yields and does not sleep, because the shortest sleep is a millisecond.</summary>
     private void AwaitWork(TimeSpan limit)
     {
         var began = TimeProvider.System.GetTimestamp();
@@ -236,7 +238,7 @@ internal sealed class SocketThread : ISerialQueue
         }
         catch (ObjectDisposedException)
         {
-            // The thread has closed it, so it is awake.
+            // The thread has closed the wake-up socket, so the thread is awake.
         }
     }
 
@@ -249,7 +251,7 @@ internal sealed class SocketThread : ISerialQueue
         }
     }
 
-    /// <summary>Leaves the sockets that are ready in the lists.</summary>
+    /// <summary>Waits until a socket is ready or the time has passed, and leaves only the ready sockets in the lists.</summary>
     private void Select(int milliseconds)
     {
         foreach (var (socket, served) in _served)
@@ -285,7 +287,7 @@ internal sealed class SocketThread : ISerialQueue
         }
         catch (SocketException)
         {
-            // Under macOS, .NET passes on that a signal has interrupted the wait. The lists then say nothing.
+            // Under macOS, .NET throws if a signal has interrupted the wait. The contents of the lists are then meaningless.
             ClearLists();
         }
     }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
-/// <content>The entries about direct messages, calls and topics. None has a payload.</content>
+/// <content>The log entries about direct messages, calls and topics. No entry contains a payload.</content>
 internal static partial class Log
 {
     [LoggerMessage(

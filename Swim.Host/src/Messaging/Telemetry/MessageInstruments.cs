@@ -3,13 +3,13 @@ using System.Diagnostics.Metrics;
 
 namespace Swim.Host;
 
-/// <summary>The figures of one member's channels that are read at collection.</summary>
+/// <summary>The figures of one member's channels that are read when metrics are collected.</summary>
 internal sealed record ChannelGauges(MemberTags Tags, Func<long> Connections, Func<long> BufferedBytes);
 
 /// <summary>The instruments of the meter <c>Swim</c> for messages. All members that report to that meter share them.</summary>
 internal sealed class MessageInstruments
 {
-    // A call within a data centre takes less than a millisecond, which is below the first bucket that OpenTelemetry advises.
+    // The buckets are finer than OpenTelemetry advises, because a call within a data centre takes less than a millisecond.
     public static readonly InstrumentAdvice<double> Buckets = new()
     {
         HistogramBucketBoundaries =

@@ -16,8 +16,8 @@ internal enum ChannelRefusal
 }
 
 /// <summary>
-/// The metrics and spans of messages, named by OpenTelemetry's conventions for messaging. Any thread may report here. Without a listener
-/// it only counts the messages of each name.
+/// The metrics and spans of messages, named by OpenTelemetry's conventions for messaging. Any thread may report here. Without a listener, this class
+/// only counts the messages of each name.
 /// </summary>
 internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) : IDisposable
 {
@@ -30,7 +30,7 @@ internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) :
     private readonly MemberTags _node = member.Tags();
     private ChannelGauges? _gauges;
 
-    // It is boxed, so that no thread reads half of an identity.
+    // The identity is boxed, so that no thread reads a half-written value.
     private volatile object? _self;
 
     /// <summary>This member, which is the server of what it publishes and of what it receives; null until it has started.</summary>
@@ -43,7 +43,7 @@ internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) :
 
     private MessageInstruments Instruments => _meter.Messages;
 
-    /// <summary>Begins to report the figures that are read at collection, until this is disposed.</summary>
+    /// <summary>Reports the number of connections and the buffered bytes whenever metrics are collected, until this object is disposed.</summary>
     public void Observe(Func<long> connections, Func<long> bufferedBytes) =>
         Instruments.Add(_gauges = new ChannelGauges(_node, connections, bufferedBytes));
 
@@ -64,7 +64,10 @@ internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) :
         return span;
     }
 
-    /// <summary>Names the member that has received a message. A sender knows that only at the end, because a name or a resolver may choose it.</summary>
+    /// <summary>
+    /// Tags a span with the address of the member that has received the message. A sender knows that member only at the end, because a name or a
+    /// resolver may choose it.
+    /// </summary>
     public static void SetServer(Activity? span, NodeIdentity? server)
     {
         if (span is { IsAllDataRequested: true } && server?.EndPoint is { } endPoint)
@@ -73,7 +76,7 @@ internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) :
         }
     }
 
-    /// <summary>A send, a publish or a call has ended.</summary>
+    /// <summary>Counts a send, a publish or a call that has ended, and records its duration.</summary>
     public void Sent(string operation, string name, NodeIdentity? server, string? error, TimeSpan duration)
     {
         Counts.Sent(name);
@@ -91,7 +94,7 @@ internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) :
         }
     }
 
-    /// <summary>A subscription has yielded a message or a call.</summary>
+    /// <summary>Counts a message or a call that a subscription has yielded.</summary>
     public void Consumed(string name)
     {
         Counts.Received(name);
@@ -113,14 +116,14 @@ internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) :
         }
     }
 
-    /// <summary>A subscription has yielded a mark of this kind.</summary>
+    /// <summary>Counts a mark that a subscription has yielded.</summary>
     public void Marked(string name, string kind) =>
         Instruments.Marks.Add(
             1,
             new TagList(_node.All) { { NameAttribute, name }, { "swim.mark.kind", kind } }
         );
 
-    /// <summary>This member has dropped messages that were accepted. The name is null if it is none of this member's.</summary>
+    /// <summary>Counts accepted messages that this member has dropped. The name is null if this member does not use that name.</summary>
     public void Dropped(string? name, int count = 1)
     {
         if (name is not null)
@@ -174,7 +177,7 @@ internal sealed class MessageTelemetry(MemberMeter member, TimeProvider clock) :
             { NameAttribute, name },
         };
 
-        // Swim's own calls go to every member, so each would add series for all others.
+        // Swim's own names get no address, because their calls go to every member, so each member would add a time series for every other member.
         if (
             !name.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
             && server?.EndPoint is { } endPoint

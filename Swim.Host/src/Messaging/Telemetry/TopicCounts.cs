@@ -16,7 +16,7 @@ internal sealed record TopicCount(
 /// <summary>Counts messages by name for the dashboard, which cannot rely on a listener of metrics. Any thread may use it.</summary>
 internal sealed class TopicCounts(TimeProvider clock)
 {
-    // A member may send under any number of names. Those beyond this limit are not counted.
+    // The most names that are counted, because a member may send under any number of names.
     private const int MaxNames = 512;
 
     // A rate is measured between two reads, so that no timer runs while the page is not viewed.

@@ -4,12 +4,12 @@ using System.Security.Cryptography;
 namespace Swim.Host;
 
 /// <summary>
-/// Encrypts the frames of one connection with AES-256-GCM (R20.2). Each direction has its own key, derived from a key of the cluster and
-/// both greetings, and counts its frames. So a frame that is repeated, dropped or moved to another connection does not decrypt.
+/// Encrypts the frames of one connection with AES-256-GCM (R20.2). Each direction has its own key, derived from a key of the cluster and both
+/// greetings, and uses its count of frames as the nonce. So decryption fails if a frame is replayed, dropped or moved to another connection.
 /// </summary>
 internal sealed class ChannelCipher : IDisposable
 {
-    // Far below what AES-GCM allows for one key. The connection is then replaced, which loses nothing.
+    // The most bytes that one key encrypts, which is far below what AES-GCM allows. The connection is then replaced, which loses no message.
     private const long MaxBytes = 64L << 30;
 
     // Frames are encrypted outside the messenger's lock, so another thread may close the connection meanwhile.
@@ -41,7 +41,7 @@ internal sealed class ChannelCipher : IDisposable
         _bytesSent += frame.Length;
     }
 
-    /// <summary>Decrypts the next frame in place. Returns false if it is not the one that the other end sent.</summary>
+    /// <summary>Decrypts the next frame in place. Returns false if the frame is not the next frame that the other end sent.</summary>
     public bool TryDecrypt(Span<byte> frame)
     {
         if (frame.Length < Envelope.ProofSize)

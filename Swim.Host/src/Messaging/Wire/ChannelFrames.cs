@@ -3,12 +3,12 @@ using System.Buffers.Binary;
 namespace Swim.Host;
 
 /// <summary>
-/// The bytes of one connection of a channel: it cuts what arrives into frames, and builds the frames to send. Both buffers grow with
-/// the traffic, and shrink again when only small frames come.
+/// The buffers of one connection of a channel. This class splits the received bytes into frames, which are length-prefixed batches of records, and
+/// builds the frames to send. Both buffers grow with the traffic, and shrink again when only small frames pass.
 /// </summary>
 internal sealed class ChannelFrames : IDisposable
 {
-    /// <summary>A frame takes no further record once it has this many bytes.</summary>
+    /// <summary>The size in bytes at which no further record is added to a frame.</summary>
     public const int BatchSize = 128 << 10;
 
     /// <summary>The longest frame: a batch that is almost full, and the longest record.</summary>
@@ -29,23 +29,23 @@ internal sealed class ChannelFrames : IDisposable
     private int _smallReads;
     private int _smallWrites;
 
-    /// <summary>Null while the greetings are exchanged, and on a plain connection.</summary>
+    /// <summary>The cipher of the connection; null while the greetings are exchanged, and on an unencrypted connection.</summary>
     public ChannelCipher? Cipher { get; set; }
 
-    /// <summary>Where the next bytes that arrive belong. It is never empty.</summary>
+    /// <summary>The free part of the receive buffer, into which the socket reads. It is never empty.</summary>
     public Memory<byte> Room => _input.AsMemory(_inputEnd);
 
-    /// <summary>The bytes of the frame that is being built.</summary>
+    /// <summary>The size in bytes of the frame that is being built.</summary>
     public int PendingSize => _outputEnd - PrefixSize;
 
-    /// <summary>So many bytes arrived in <see cref="Room"/>. Call <see cref="TryRead"/> until it returns false.</summary>
+    /// <summary>Records how many bytes have arrived in <see cref="Room"/>. Then call <see cref="TryRead"/> until it returns false.</summary>
     public void Filled(int count)
     {
         _inputEnd += count;
         _smallReads = count < SmallSize / 2 ? _smallReads + 1 : 0;
     }
 
-    /// <summary>Takes the content of the next whole frame, which is valid until the next call.</summary>
+    /// <summary>Reads the next frame, and returns false if it is incomplete or faulty. The content is valid until the next call.</summary>
     /// <param name="maxSize">The longest frame that is acceptable now.</param>
     /// <param name="content">The content, decrypted.</param>
     /// <param name="isFaulty">Whether the frame is too long or does not decrypt, so that the connection must be closed.</param>
@@ -98,7 +98,7 @@ internal sealed class ChannelFrames : IDisposable
         return new OutgoingFrame(_output.AsMemory(0, PrefixSize + size), Cipher);
     }
 
-    /// <summary>A whole frame in its own array. It leaves the output buffer alone, because the socket may still be sending that.</summary>
+    /// <summary>Returns a whole frame in a new array. The output buffer is not used, because the socket may still be sending from that buffer.</summary>
     public byte[] FrameOf(ReadOnlySpan<byte> content)
     {
         var frame = new byte[PrefixSize + content.Length + (Cipher is null ? 0 : Envelope.ProofSize)];
@@ -110,7 +110,10 @@ internal sealed class ChannelFrames : IDisposable
 
     public void Dispose() => Cipher?.Dispose();
 
-    /// <summary>Moves an incomplete frame to the front. The buffer grows with the bytes that arrived, whatever a length claims.</summary>
+    /// <summary>
+    /// Moves an incomplete frame to the front of the receive buffer, and resizes the buffer. The buffer grows only with the bytes that have arrived,
+    /// whatever a length prefix claims.
+    /// </summary>
     private void MakeRoom()
     {
         var unread = _input.AsSpan(_inputStart.._inputEnd);

@@ -3,10 +3,10 @@ using System.Security.Cryptography;
 
 namespace Swim.Host;
 
-/// <summary>The first frame in each direction of a channel's connection (R20.2). It is plain, and the keys of the connection depend on it.</summary>
+/// <summary>The first frame in each direction of a channel's connection (R20.2). It is not encrypted, and the connection's keys are derived from it.</summary>
 /// <param name="Tag">The tag of the cluster.</param>
 /// <param name="Key">The id of the key of the connection; null if the connection is plain.</param>
-/// <param name="Nonce">Random for an encrypted connection, so that no recorded connection can be played again.</param>
+/// <param name="Nonce">Random for an encrypted connection, so that no recorded connection can be replayed.</param>
 /// <param name="To">The member that the sender expects at the other end.</param>
 internal readonly record struct ChannelGreeting(
     uint Tag,
@@ -24,7 +24,9 @@ internal readonly record struct ChannelGreeting(
     private const int NonceSize = 16;
     private const int FromOffset = NonceOffset + NonceSize;
 
-    /// <summary>A plain connection needs no nonce, so a member without keys does not load the cryptography of the system.</summary>
+    /// <summary>
+    /// Creates a greeting. An unencrypted connection gets no nonce, so that a member without keys does not load the system's cryptography library.
+    /// </summary>
     public static ChannelGreeting Create(uint tag, SwimKey? key, NodeIdentity from, NodeIdentity to)
     {
         var nonce = key is null
@@ -52,7 +54,7 @@ internal readonly record struct ChannelGreeting(
         return bytes;
     }
 
-    /// <summary>Reads what <see cref="ToBytes"/> wrote; null if it is anything else.</summary>
+    /// <summary>Reads what <see cref="ToBytes"/> wrote. Returns null for any other bytes.</summary>
     public static ChannelGreeting? Read(ReadOnlySpan<byte> frame)
     {
         var at = FromOffset;
@@ -70,7 +72,7 @@ internal readonly record struct ChannelGreeting(
         var nonce = BinaryPrimitives.ReadUInt128BigEndian(frame[NonceOffset..]);
         var greeting = new ChannelGreeting(Envelope.Tag(frame), key, nonce, from, to);
 
-        // A greeting has one encoding, so the keys depend on every byte that was sent.
+        // Only the canonical encoding is accepted, so that the keys depend on every byte that was sent.
         return frame.SequenceEqual(greeting.ToBytes()) ? greeting : null;
     }
 }

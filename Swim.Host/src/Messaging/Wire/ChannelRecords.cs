@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace Swim.Host;
 
-/// <summary>What a record in a frame of a channel is. All but the first two are numbered, in the order in which they are sent.</summary>
+/// <summary>
+/// The kind of a record, which is one item in a frame of a channel. All records but Resume and Status are numbered, in the order in which they are
+/// sent.
+/// </summary>
 internal enum RecordKind : byte
 {
     Resume = 1,
@@ -32,10 +35,10 @@ internal enum CallOutcome : byte
 /// <summary>The W3C trace context of a message. Both texts are empty if its sender had none.</summary>
 internal readonly record struct TraceHeaders(string Parent, string State)
 {
-    /// <summary>The most bytes of each text, which is what the W3C asks to pass on.</summary>
+    /// <summary>The most bytes of the trace parent, and of the trace state. The W3C asks to pass on this many.</summary>
     public const int MaxSize = 512;
 
-    /// <summary>The most bytes of the baggage, which is also what the W3C asks to pass on.</summary>
+    /// <summary>The most bytes of the baggage. The W3C asks to pass on this many.</summary>
     public const int MaxBaggageSize = 8192;
 
     public static TraceHeaders None => new("", "");
@@ -47,10 +50,10 @@ internal readonly record struct TraceHeaders(string Parent, string State)
 /// <summary>Writes the records of a channel. <c>spec/wire-format.md</c> describes them byte by byte.</summary>
 internal static class ChannelRecords
 {
-    /// <summary>The kind of a record, and the length of its body.</summary>
+    /// <summary>The size of a record's header, which has the kind and the length of the body.</summary>
     public const int HeadSize = 1 + sizeof(uint);
 
-    /// <summary>In a Started record: no message was published without the receiver.</summary>
+    /// <summary>The value in a Started record that means that no message was published without the receiver.</summary>
     public const ulong NeverMissed = ulong.MaxValue;
 
     public static byte[] Farewell { get; } = Begin(RecordKind.Farewell, 0).ToArray();
@@ -60,9 +63,10 @@ internal static class ChannelRecords
     public static byte[] Resume(ulong epoch, ulong knownEpoch, long received) =>
         Of(RecordKind.Resume, name: null, epoch, knownEpoch, (ulong)received);
 
+    /// <summary>Writes a Status record, which acknowledges the received records, and may carry a ping and credit.</summary>
     /// <param name="received">The count of the numbered records that have arrived.</param>
     /// <param name="ping">The time that the other end is to echo, or 0.</param>
-    /// <param name="fullNames">The names whose queues are full, each with the bytes that may be sent all the same.</param>
+    /// <param name="fullNames">The names whose queues are full, each with its credit: the bytes that may be sent nevertheless.</param>
     public static byte[] Status(long received, long ping, Dictionary<string, long> fullNames)
     {
         var size = 2 * sizeof(ulong) + fullNames.Keys.Sum(name => SizeOf(name) + sizeof(ulong));
@@ -79,7 +83,7 @@ internal static class ChannelRecords
         return writer.ToArray();
     }
 
-    /// <summary>A Sent, Published or Call record. Only a call has an id.</summary>
+    /// <summary>Writes a Sent, Published or Call record. Only a call has an id.</summary>
     public static byte[] Message(
         RecordKind kind,
         ulong callId,
@@ -104,7 +108,10 @@ internal static class ChannelRecords
         return writer.ToArray();
     }
 
-    /// <summary>The record that precedes a message with baggage; empty for none. It is a Nothing record, whose body earlier releases ignore.</summary>
+    /// <summary>
+    /// Writes the record that precedes a message with baggage; empty if there is no baggage. It is a Nothing record, whose body earlier releases
+    /// ignore.
+    /// </summary>
     public static byte[] Baggage(TraceHeaders trace)
     {
         if (trace.Baggage is "")
@@ -140,7 +147,7 @@ internal static class ChannelRecords
 
     public static byte[] Cancel(ulong callId) => Of(RecordKind.Cancel, name: null, callId);
 
-    /// <summary>A count of null says that the number of missing messages is not known.</summary>
+    /// <summary>Writes a Gap record, which reports missing messages. A count of null means that their number is not known.</summary>
     public static byte[] Gap(string name, long? count) => Of(RecordKind.Gap, name, (ulong)(count ?? 0));
 
     public static byte[] Started(string name, uint serial, ulong ticksSinceMissed) =>
@@ -150,14 +157,14 @@ internal static class ChannelRecords
 
     public static byte[] Echo(ulong ping) => Of(RecordKind.Echo, name: null, ping);
 
-    /// <summary>The name in a Sent, Published or Gap record that this class wrote.</summary>
+    /// <summary>Returns the name in a Sent, Published or Gap record that this class wrote.</summary>
     public static string NameOf(byte[] record) => new FieldReader(record.AsSpan(HeadSize)).ReadText();
 
-    /// <summary>The id in a Reply record that this class wrote.</summary>
+    /// <summary>Returns the call id in a Reply record that this class wrote.</summary>
     public static ulong CallIdOf(byte[] record) =>
         BinaryPrimitives.ReadUInt64LittleEndian(record.AsSpan(HeadSize));
 
-    /// <summary>Takes the first record off the content of a frame. Returns false if the content ends within it.</summary>
+    /// <summary>Reads the first record of a frame's content, and advances the content past the record. Returns false if the record is truncated.</summary>
     public static bool TryRead(
         ref ReadOnlySpan<byte> content,
         out RecordKind kind,

@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace Swim.Host;
 
-/// <summary>What a segment says. The codes are none of a <see cref="MessageKind"/>, so a segment is never taken for a packet of the protocol.</summary>
+/// <summary>
+/// The kind of a segment. The codes differ from those of <see cref="MessageKind"/>, so a segment is never mistaken for a packet of the membership
+/// protocol.
+/// </summary>
 internal enum SegmentKind : byte
 {
     /// <summary>Asks for a connection.</summary>
@@ -14,13 +17,13 @@ internal enum SegmentKind : byte
 }
 
 /// <summary>One datagram of a channel's connection where TCP does not pass (R20.14). It travels in the envelope of a packet.</summary>
-/// <param name="Kind">What it says.</param>
-/// <param name="Sender">The process that has sent it.</param>
+/// <param name="Kind">The kind of the segment.</param>
+/// <param name="Sender">The process that has sent the segment.</param>
 /// <param name="Id">The random number that the opener has given to the connection.</param>
-/// <param name="Token">That of the acceptor, by which the opener proves that it receives at its address; 0 in an Open.</param>
+/// <param name="Token">The acceptor's random number, which the opener repeats to prove that it receives at its address; 0 in an Open.</param>
 internal readonly record struct ChannelSegment(SegmentKind Kind, NodeIdentity Sender, ulong Id, ulong Token)
 {
-    // With its envelope, a segment fits into the smallest packet that IPv6 carries, also through a tunnel.
+    // The most bytes of a segment. With its envelope, a segment then fits into the minimum MTU of IPv6, also through a tunnel.
     private const int MaxSize = 1100;
 
     private const int IdOffset = PacketFrame.Size + 1;
@@ -29,22 +32,25 @@ internal readonly record struct ChannelSegment(SegmentKind Kind, NodeIdentity Se
     private const int ReceivedOffset = NumberOffset + sizeof(long);
     private const int SenderOffset = ReceivedOffset + sizeof(long);
 
-    /// <summary>The count of the segments with bytes that precede it in its direction; 0 if it has no bytes.</summary>
+    /// <summary>The sequence number, which counts the earlier segments with bytes in this direction; 0 if this segment has no bytes.</summary>
     public long Number { get; init; }
 
-    /// <summary>The count of the segments with bytes that its sender has received without a gap.</summary>
+    /// <summary>The acknowledgement: how many consecutive segments with bytes the sender of this segment has received.</summary>
     public long Received { get; init; }
 
     public ReadOnlyMemory<byte> Bytes { get; init; }
 
-    /// <summary>A number that no other machine can guess, and that is not 0. It needs none of the system's cryptography, which is large.</summary>
+    /// <summary>
+    /// Returns a random number that no other machine can guess, and that is not 0. It comes from a GUID, because the system's cryptography library is
+    /// large.
+    /// </summary>
     public static ulong DrawNumber()
     {
         var random = Guid.NewGuid().ToByteArray();
         return (BitConverter.ToUInt64(random) ^ BitConverter.ToUInt64(random, sizeof(ulong))) | 1;
     }
 
-    /// <summary>The most bytes of the connection in one segment of this sender.</summary>
+    /// <summary>Returns how many bytes of the connection fit into one segment of this sender.</summary>
     public static int RoomIn(int maxPacketSize, NodeIdentity sender) =>
         Math.Min(maxPacketSize, MaxSize) - SenderOffset - NodeIdentityCodec.GetIdentitySize(sender);
 
@@ -63,7 +69,7 @@ internal readonly record struct ChannelSegment(SegmentKind Kind, NodeIdentity Se
         return packet;
     }
 
-    /// <summary>Reads what <see cref="ToPacket"/> wrote; null if it is anything else.</summary>
+    /// <summary>Reads what <see cref="ToPacket"/> wrote. Returns null for any other bytes.</summary>
     public static ChannelSegment? Read(ReadOnlySpan<byte> packet)
     {
         var at = SenderOffset;
