@@ -4,11 +4,13 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R24.7: decides which leases this member reserves at the witness, and which it may claim.
+/// R24.7: decides which leases this member reserves at the witness, and which leases it may claim. A reservation is an entry in the member's row that
+/// says that the member may hold or claim a lease.
 /// <para>
-/// Members that cannot reach each other exclude each other through the table alone, as in Lamport's one-bit algorithm. A member stores its
-/// reservation first and reads afterwards, so of two members at least one sees the other's reservation. If both do, the younger one withdraws. A member
-/// whose side has had a holder keeps its reservation, and needs no further read. Any member but the holder can safely withdraw.
+/// Members that cannot reach each other achieve mutual exclusion through the table alone, as in Lamport's one-bit algorithm. A member stores its
+/// reservation first and reads afterwards, so of two members at least one sees the other's reservation. If both do, the younger member withdraws its
+/// reservation. A member whose side of a partition has had a holder keeps its reservation, and needs no further read. Any member but the holder can
+/// safely withdraw.
 /// </para>
 /// </summary>
 internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquiries inquiries)
@@ -16,12 +18,12 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
     private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
     private readonly Dictionary<KeptLease, Reservation> _reservations = [];
 
-    // The reservations that are no longer needed, each with the time at which it goes.
+    // The reservations that are no longer needed, each with the time at which it is removed.
     private readonly Dictionary<KeptLease, AwakeTime> _lingering = [];
     private long _version;
     private bool _hasNews;
 
-    /// <summary>What the witness says about a lease, for its next step.</summary>
+    /// <summary>Returns what the witness shows about a lease, as input for the lease's next step.</summary>
     public Rows<NodeIdentity> RowsOf(KeptLease lease, LeaseMembers members)
     {
         var rivals = members.Rivals;
@@ -51,7 +53,7 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
 
         if (lease.Users == 0 || !lease.Candidates.Contains(lease.State.Self))
         {
-            // A run may still be ending here, and a successor may not have been told yet.
+            // The reservation stays until the lease is released, because a run may still be ending here, and a successor may not have been told yet.
             if (lease.Summary.IsReleased)
             {
                 Withdraw(lease);
@@ -67,7 +69,7 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
         }
     }
 
-    /// <summary>Withdraws the reservations that have lingered long enough.</summary>
+    /// <summary>Removes the withdrawn reservations whose linger time has passed.</summary>
     public void Tick()
     {
         foreach (var (lease, until) in _lingering)
@@ -77,21 +79,22 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
     }
 
     /// <summary>
-    /// Whether a member knows a lease, and waits for processes that the witness shows to be running. Its reservation would hold up those processes,
-    /// which may be the majority in a partition.
+    /// Whether this member knows the voters of a lease, and waits for processes that the witness shows to be running. Its reservation would block
+    /// those processes, which may be the majority in a partition.
     /// </summary>
     private static bool IsHeldUp(KeptLease lease) =>
         lease is { State.Electorate: not null, Summary: { Verdict.IsVotersCutOff: true, IsReleased: true } };
 
     /// <summary>
-    /// Only a voter keeps a reservation in use whatever others reserve. Any other member leaves the claim to the voters of its side. Those may be
-    /// waiting for an older process, which would in turn wait for this member's reservation.
+    /// Whether this member is a voter of the lease. Only a voter keeps a reservation that is in use regardless of other reservations. Any other
+    /// member leaves the claim to the voters of its side. Those voters may be waiting for an older process, which would in turn wait for this
+    /// member's reservation.
     /// </summary>
     private static bool IsVoter(KeptLease lease) => LeaseProtocol.isVoter(lease.State, lease.State.Self);
 
     /// <summary>
-    /// Only a member that is likely to claim sets a reservation. The reservation of any other would hold up the oldest member of its own side while that one
-    /// lacks its metadata.
+    /// Whether this member is likely to claim the lease, and so should reserve it. The reservation of any other member would block the oldest member
+    /// of the same side, for as long as the oldest member lacks the reserving member's metadata.
     /// </summary>
     private static bool IsAboutToClaim(KeptLease lease) =>
         lease.State.Jobs > 0
@@ -99,8 +102,9 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
         && (summary.IsOldest || summary.Verdict.IsAwaitsWitness);
 
     /// <summary>
-    /// Returns whether a reservation is in use. A promise alone does not show that, because it can outlast the holder and the holder's reservation. Only a
-    /// renewal that arrives after this reservation was stored shows that the table was never without a reservation of this side.
+    /// Updates and returns whether a reservation is in use, which means that this member has held the lease or heard its holder since the reservation
+    /// was stored. A promise to a holder is not enough, because the promise can outlast the holder and the holder's reservation. Only a renewal of
+    /// the lease that arrives after this reservation was stored shows that the table always had a reservation of this side.
     /// </summary>
     private bool NoteUse(Reservation reservation, KeptLease lease, LeaseMembers members)
     {
@@ -124,7 +128,7 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
         {
             Set(lease);
 
-            // Without further reads, it would never learn that it must withdraw.
+            // Without further reads of the table, this member would never learn that it must withdraw its reservation.
             if (reservation is null || lease.State.Role.IsPolling)
             {
                 inquiries.AskWhoRuns();
@@ -145,7 +149,10 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
         }
     }
 
-    /// <summary>The reservation of a former holder lingers, because a successor claims by it and need not wait for the database.</summary>
+    /// <summary>
+    /// Withdraws a reservation, but not before the linger time has passed since the holder was last heard. A successor can then claim under the
+    /// former holder's reservation, and need not wait for the database.
+    /// </summary>
     private void Withdraw(KeptLease lease)
     {
         if (_reservations.ContainsKey(lease))
@@ -168,7 +175,7 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
         PublishSoon();
     }
 
-    /// <summary>Thousands of leases may change at once, and share one statement.</summary>
+    /// <summary>Schedules one write of all reservations, so that thousands of leases that change at once share one statement.</summary>
     private void PublishSoon()
     {
         if (!_hasNews)
@@ -190,10 +197,10 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
 
     private sealed class Reservation(long version)
     {
-        /// <summary>The first version of this member's reservations that has it.</summary>
+        /// <summary>The first version of this member's reservations that includes this reservation.</summary>
         public long Version => version;
 
-        /// <summary>When a step first found that the table has it.</summary>
+        /// <summary>When a step of the lease first found that the reservation is stored in the table.</summary>
         public AwakeTime? StoredAt { get; set; }
 
         /// <summary>Whether this member has held the lease or heard its holder while the table had the reservation.</summary>

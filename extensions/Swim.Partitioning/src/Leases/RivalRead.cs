@@ -3,9 +3,9 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The row of a process that is out of reach, or may yet turn out to be.</summary>
-/// <param name="Reservations">Its reservations; null if it is of a release without reservations.</param>
-/// <param name="IsRenewed">False while the reads have yet to show whether it is renewed.</param>
+/// <summary>The witness row of a possible rival: a process that this member cannot reach, and that may hold or claim a lease.</summary>
+/// <param name="Reservations">The leases that the process may hold or claim; null if its release has no reservations.</param>
+/// <param name="IsRenewed">Whether the process renews its row; false while the reads have not shown that yet.</param>
 /// <param name="IsOlder">Whether the process has started before this member.</param>
 internal sealed record RivalRow(
     NodeIdentity Process,
@@ -14,8 +14,8 @@ internal sealed record RivalRow(
     bool IsOlder
 );
 
-/// <summary>R24.3, R24.7: one read of the witness, from which each lease takes the rows that concern it.</summary>
-/// <param name="rows">The oldest first.</param>
+/// <summary>R24.3, R24.7: the rows of possible rivals in one read of the witness. Each lease selects the rows that concern it.</summary>
+/// <param name="rows">The rows, ordered from the oldest process to the youngest.</param>
 /// <param name="readAfterVersion">The version of this member's reservations that was stored before the read began.</param>
 internal sealed class RivalRead(RivalRow[] rows, long readAfterVersion)
 {
@@ -26,7 +26,10 @@ internal sealed class RivalRead(RivalRow[] rows, long readAfterVersion)
     public bool IsSameAs(RivalRead other) =>
         readAfterVersion == other.ReadAfterVersion && rows.SequenceEqual(other.Rows);
 
-    /// <summary>The processes that renew their rows and may want a lease. A voter counts without a reservation, because it can still grant a claim.</summary>
+    /// <summary>
+    /// Returns the processes that renew their rows and may want a lease. A voter counts even without a reservation, because it can still grant a
+    /// claim.
+    /// </summary>
     public NodeIdentity[] RunningFor(KeptLease lease) =>
         rows.Length == 0
             ? []
@@ -41,7 +44,7 @@ internal sealed class RivalRead(RivalRow[] rows, long readAfterVersion)
                 select row.Process,
             ];
 
-    /// <summary>The rows that reserve a lease.</summary>
+    /// <summary>Returns the rows whose reservations include a lease.</summary>
     public RivalRow[] Reserving(KeptLease lease) =>
         rows.Length == 0 ? [] : [.. rows.Where(row => row.Reservations?.Include(lease.Reservation) == true)];
 

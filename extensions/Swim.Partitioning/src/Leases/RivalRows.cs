@@ -2,23 +2,26 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>R24.3: what the latest read of the witness says about the processes that may have a lease out of this member's reach.</summary>
+/// <summary>
+/// R24.3: what the latest read of the witness shows about rivals, which are processes that this member cannot reach and that may have a lease.
+/// </summary>
 internal sealed class RivalRows(MemberWitness witness, MemberView view)
 {
-    // A process runs for up to a period after its last renewal, and the row of a new process appears with the next read.
+    // The longest gap between two rows whose processes may still have run at the same time. A process runs for up to one period after its last
+    // renewal, and the row of a new process appears only with the next read.
     private static readonly TimeSpan OverlapMargin = 2 * ProcessEnds.StillTime;
 
-    // The heirs by one read.
+    // The cached result of FindHeirs, with the rows from which it was computed.
     private (object? Rows, HashSet<NodeIdentity> Processes) _heirs = (null, []);
 
-    /// <summary>Whether a witness that has not failed has yet to show of some row whether it is renewed.</summary>
+    /// <summary>Whether the witness has not failed, and has no read yet or has not shown whether the row of some possible rival is being renewed.</summary>
     public bool IsUndecided =>
         witness is { IsPresent: true, Votes.HasFailed: false }
         && witness.LastRead?.Rows.Any(row => IsOpen(row.Value) && MayBeRival(row.Key)) != false;
 
     private SwimSnapshot<NodeIdentity> Snapshot => view.Snapshot!;
 
-    /// <summary>The rows that are renewed or may be, as they are now.</summary>
+    /// <summary>Returns the current rows of possible rivals that are being renewed, or may be.</summary>
     public RivalRead Read()
     {
         var read = witness.LastRead;
@@ -30,7 +33,10 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
         return new RivalRead([.. rows], read?.AfterVersion ?? 0);
     }
 
-    /// <summary>Whether a process renews its row, and may have taken a lease over from one that is older than this member, is known to it, or has reservations.</summary>
+    /// <summary>
+    /// Whether a process renews its row and may be an heir. An heir may have taken over a lease from a process that is older than this member, is
+    /// known to this member, or has reservations.
+    /// </summary>
     public bool MayBeHeir(NodeIdentity process)
     {
         var rows = witness.Rows;
@@ -49,9 +55,9 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
     }
 
     /// <summary>
-    /// A lease passes only between processes that run at the same time, and can pass several times. A process that has restarted at the same
-    /// address has not met its predecessor. A younger process with reservations may have begun a lease while this member had no reservation (R24.7), and may
-    /// have passed it to a process of an earlier release.
+    /// Returns the processes that may have taken over a lease. A lease passes only between processes that run at the same time, and can pass several
+    /// times. A process that has restarted at the same address has not met its predecessor. A younger process with reservations may have begun a
+    /// lease while this member had no reservation (R24.7), and may have passed the lease to a process of an earlier release.
     /// </summary>
     private HashSet<NodeIdentity> FindHeirs(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
     {
