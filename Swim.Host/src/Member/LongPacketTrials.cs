@@ -1,19 +1,20 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R16.11: finds out that a path drops long TCP packets, as a tunnel with a small MTU does. A connection hangs there from its first long packet
-/// on, and its sender gets no error.
+/// R16.11: detects that a path drops long TCP packets, as a tunnel with a small MTU does. A connection on such a path hangs from its first long packet on, and
+/// the sender gets no error.
 /// <para>
-/// A <i>trial</i> sends a long Ping over a new connection. While that has no answer, it sends short Pings, the <i>controls</i>, over a
-/// second one. A pause, an outage and a slow link delay the controls too, so only the length explains it if they alone are answered.
+/// A <i>trial</i> sends a long Ping over a new connection. While that Ping has no answer, the trial sends short Pings, the <i>controls</i>, over a second,
+/// <i>narrow</i> connection, which uses only short TCP packets. A pause, an outage and a slow link delay the controls too, so if only the controls are
+/// answered, the length is the cause.
 /// </para>
 /// </summary>
 internal sealed class LongPacketTrials(HostedMember member, PathTable table) : Feature
 {
-    // The number of a trial's Pings. A member that gets one tries its own direction.
+    // The probe number that marks a trial's Pings. A member that receives such a Ping begins a trial in the opposite direction.
     private const uint PingNumber = 1;
 
-    // It exceeds a jumbo frame.
+    // The length of the long Ping, which exceeds a jumbo frame.
     private const int LongBytes = 9100;
 
     private const int ControlsOfSuspicion = 3;
@@ -21,7 +22,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     private const int MaxTrials = 16;
     private const int MaxAwaited = 64;
 
-    // A member that leaves has less than two seconds, so the first verdict must come within one.
+    // How long a request may go unanswered before a trial begins. A leaving member has less than two seconds, so the first verdict must come within a second.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MinGap = TimeSpan.FromMilliseconds(200);
@@ -33,13 +34,13 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     private readonly Dictionary<NodeIdentity, (int Requests, long Until)> _awaited = [];
     private readonly List<Trial> _trials = [];
 
-    // The paths that lose long packets. One of them is tried again in each period.
+    // The paths that lose long packets. In each RetrialPeriod, one of these paths gets a new trial.
     private readonly Queue<PeerPath> _narrow = [];
     private long _retrialAt = MemberClock.Never;
 
     private long Now => member.Clock.Now;
 
-    /// <summary>A request went over this member's own stream. If no answer comes in time, the stream may hang.</summary>
+    /// <summary>Records a request that was sent over this member's own stream. If no answer comes in time, the stream may hang, and a trial begins.</summary>
     public void NoteRequest(NodeIdentity to)
     {
         if (_awaited.TryGetValue(to, out var awaited))
@@ -53,7 +54,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         }
     }
 
-    /// <summary>Begins a trial, unless there has just been one, or its verdict stands.</summary>
+    /// <summary>Begins a trial of the path to a member, unless a trial has just ended or the path is already known to lose long packets.</summary>
     public void Doubt(NodeIdentity other)
     {
         if (
@@ -66,7 +67,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         }
     }
 
-    /// <summary>Repeats a verdict for a channel, which may be newer than the verdict.</summary>
+    /// <summary>Reports again that the path to a member loses long packets, because a channel may have been created after the verdict.</summary>
     public void Remind(NodeIdentity other)
     {
         if (table.Find(other) is { LongPackets: not LongPackets.Pass })
@@ -75,7 +76,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         }
     }
 
-    /// <summary>Takes a packet that came over a stream, and returns whether it belongs to a trial.</summary>
+    /// <summary>Handles a packet that came over a stream, and returns whether the packet belongs to a trial.</summary>
     public bool TryHandle(in PacketHeader<NodeIdentity> header, StreamConnection connection)
     {
         if (connection.IsForTrial)
@@ -248,9 +249,11 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     {
         var wereLost = path.LongPackets != LongPackets.Pass;
         var areLost = verdict != LongPackets.Pass;
+        var hasFailedBefore = path.LongPackets == LongPackets.AreLost;
         path.OnVerdict(verdict);
 
-        if (verdict == LongPackets.AreLost)
+        // Random loss can hold up the one long Ping of a trial, so the operator is told only when a second trial fails too.
+        if (verdict == LongPackets.AreLost && hasFailedBefore)
         {
             var text =
                 $"Long TCP packets to {path.Peer.EndPoint} get lost, while short ones arrive. The MTU of the network between is too small for them, as in a tunnel or a VPN. Lower the MTU of the machines' interfaces, or let the ICMP errors about long packets pass. Until then, messages travel as datagrams, which carry far fewer.";
@@ -267,7 +270,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
             _narrow.Enqueue(path);
         }
 
-        // A path that passes again suggests that the next one does too.
+        // When a path passes long packets again, the next path is tried at once, because it has probably recovered too.
         if (_narrow.Count > 0)
         {
             _retrialAt = areLost ? Math.Min(_retrialAt, member.Clock.After(RetrialPeriod)) : Now;
@@ -293,7 +296,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         /// <summary>The connection of the controls, once the first is answered.</summary>
         public StreamConnection? Connection { get; set; }
 
-        /// <summary>When the control was sent that has no answer yet.</summary>
+        /// <summary>When the unanswered control was sent; null if no control is unanswered.</summary>
         public long? AskedAt { get; set; }
 
         /// <summary>How many controls were answered.</summary>

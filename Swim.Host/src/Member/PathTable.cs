@@ -1,21 +1,21 @@
 namespace Swim.Host;
 
-/// <summary>R16.11: what trials have shown of the long TCP packets to a member.</summary>
+/// <summary>R16.11: whether long TCP packets reach a member, as found by <see cref="LongPacketTrials"/>.</summary>
 internal enum LongPackets
 {
     Pass,
 
-    /// <summary>A long packet is overdue. That is enough to avoid long packets, which costs little.</summary>
+    /// <summary>The answer to a long packet is overdue. That is enough reason to avoid long packets, because avoiding them costs little.</summary>
     SeemLost,
 
-    /// <summary>Neither random loss nor a slow link explains it, so the operator is told.</summary>
+    /// <summary>A whole trial has ended without an answer to its long Ping, although all short Pings were answered in time.</summary>
     AreLost,
 }
 
-/// <summary>What is known of the path to one address. Only <see cref="PeerPaths"/> and its parts use it.</summary>
+/// <summary>What is known of the path to one address. Only <see cref="PeerPaths"/> and its parts use this class.</summary>
 internal sealed class PeerPath(NodeIdentity peer)
 {
-    /// <summary>So many fallbacks in a row show that UDP is blocked. Random loss rarely causes them, because a Ping follows each.</summary>
+    /// <summary>How many TCP fallbacks in a row show that UDP is blocked. Random loss rarely causes that many, because a Ping follows each fallback.</summary>
     public const int TcpFallbacksOfBlock = 3;
 
     private long _nextFallbackAt;
@@ -24,7 +24,7 @@ internal sealed class PeerPath(NodeIdentity peer)
     /// <summary>The latest process that is known at the address.</summary>
     public NodeIdentity Peer { get; private set; } = peer;
 
-    /// <summary>How often the peer has sent over a stream what usually is a datagram, since it last answered a datagram.</summary>
+    /// <summary>The TCP fallbacks (packets sent over a stream instead of as datagrams) of the peer since it last answered a datagram.</summary>
     public int TcpFallbacks { get; private set; }
 
     /// <summary>Whether the peer has left a request unanswered, and has answered no datagram since.</summary>
@@ -32,7 +32,7 @@ internal sealed class PeerPath(NodeIdentity peer)
 
     public FailedDials Dials { get; } = new();
 
-    /// <summary>Whether the latest dial that has failed got no answer, and so was not refused.</summary>
+    /// <summary>Whether the latest failed dial got no answer, as opposed to being refused.</summary>
     public bool WasIgnored { get; private set; }
 
     /// <summary>When a frame was last given to the transport.</summary>
@@ -60,7 +60,7 @@ internal sealed class PeerPath(NodeIdentity peer)
         }
     }
 
-    /// <summary>The caller will repeat its request over a stream, so the next dial must not wait for a backoff.</summary>
+    /// <summary>Marks the peer as silent, and ends the backoff of dials, because the caller will repeat its request over a stream.</summary>
     public void OnUnansweredRequest()
     {
         IsSilent = true;
@@ -71,7 +71,7 @@ internal sealed class PeerPath(NodeIdentity peer)
     public void OnDatagramAnswer(long quietUntil) =>
         (TcpFallbacks, IsSilent, _nextFallbackAt) = (0, false, quietUntil);
 
-    /// <summary>Returns false if the fallback follows the last one or the last answer too closely to count.</summary>
+    /// <summary>Counts a TCP fallback. Returns false if the fallback follows the previous fallback or the last answer too closely to count.</summary>
     public bool TryCountFallback(long now, TimeSpan interval)
     {
         if (now < _nextFallbackAt)
@@ -100,7 +100,7 @@ internal sealed class PeerPath(NodeIdentity peer)
         WasIgnored = !isRefusal;
     }
 
-    /// <summary>Returns whether a failed dial may be logged now, which is so once a minute.</summary>
+    /// <summary>Returns whether a failed dial may be logged now, and allows that at most once a minute.</summary>
     public bool TryWarn(long now)
     {
         var isDue = now >= _nextWarningAt;
@@ -116,7 +116,7 @@ internal sealed class PeerPath(NodeIdentity peer)
 /// <summary>The paths that have shown a fault. A path that has shown none has no entry, so a healthy cluster needs no memory here.</summary>
 internal sealed class PathTable
 {
-    /// <summary>Beyond so many paths, the earliest is forgotten.</summary>
+    /// <summary>Limits the entries. When the table is full, the oldest entry is evicted.</summary>
     public const int MaxPaths = 1024;
 
     private readonly Dictionary<(UInt128 Address, int Port), PeerPath> _paths = [];

@@ -4,6 +4,7 @@ namespace Swim.Host.Tests.Simulated;
 public sealed class LongPacketTests : PathTest
 {
     private const int UsesDatagrams = 99;
+    private const int RetrialSeconds = 10;
 
     [Theory]
     [InlineData(false)]
@@ -20,8 +21,25 @@ public sealed class LongPacketTests : PathTest
         var next = Cluster.Start(options, all);
 
         Cluster.Within(3, () => Has(next, "short") && Has(next, "long"));
-        Cluster.Within(3, () => next.Hint(SwimHintKind.LongPacketsLost) is not null);
+        Cluster.Within(3 + RetrialSeconds, () => next.Hint(SwimHintKind.LongPacketsLost) is not null);
         Assert.Contains("MTU", Assert.Single(next.Process.Log.Entries(TestLog.Hint)).Message);
+    }
+
+    /// <summary>The tunnel lasts for one trial, whose long Ping is then lost as it can be by chance.</summary>
+    [Fact]
+    public void R16_11_One_failed_trial_gives_no_hint()
+    {
+        var seed = Cluster.Start();
+        seed.SetState("long", new byte[30_000]);
+        Cluster.MaxPacketBytes = Disturbances.TunnelBytes;
+        var next = Cluster.Start(null, seed);
+        Cluster.Within(6, () => next.Member.Paths.LongPacketsTo(seed.Identity) == LongPackets.AreLost);
+
+        Cluster.MaxPacketBytes = null;
+        Cluster.Run(2 * RetrialSeconds);
+
+        Assert.Equal(LongPackets.Pass, next.Member.Paths.LongPacketsTo(seed.Identity));
+        Assert.All([seed, next], one => Assert.Empty(one.Process.Log.Entries(TestLog.Hint)));
     }
 
     [Fact]
@@ -34,7 +52,7 @@ public sealed class LongPacketTests : PathTest
         var next = Cluster.Start(null, seed);
 
         Cluster.Within(8, () => Has(next, "long"));
-        Cluster.Within(3, () => seed.Hint(SwimHintKind.LongPacketsLost) is not null);
+        Cluster.Within(3 + RetrialSeconds, () => seed.Hint(SwimHintKind.LongPacketsLost) is not null);
 
         // The connection on which the first answer hangs must not hold up later values.
         for (var count = 0; count < 3; count++, Cluster.Run(2))
