@@ -2,6 +2,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Serialization;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
 using Swim;
 using Swim.Host;
 using Swim.Partitioning;
@@ -67,6 +69,16 @@ await using (var bob = SwimNode.Start(Options(alice.LocalEndPoint), new Messages
 
 Console.WriteLine($"recorded: {new FileInfo(recording).Length > 100}");
 File.Delete(recording);
+
+var services = new ServiceCollection();
+services.AddSwim(swim => swim.Bind = "127.0.0.1:0").AddClusterCache();
+
+await using (var provider = services.BuildServiceProvider())
+{
+    var cache = provider.GetRequiredService<HybridCache>();
+    var stock = await cache.GetOrCreateAsync("stock", 7, (count, _) => ValueTask.FromResult($"{count} left"));
+    Console.WriteLine($"the cache loads: {stock}");
+}
 
 var member = new SwimInstance<NodeIdentity>(
     NodeIdentity.Create(new IPEndPoint(IPAddress.Loopback, 7946)),

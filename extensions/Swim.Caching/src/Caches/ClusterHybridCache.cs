@@ -130,20 +130,16 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
 
         var thread = ReadingThread.Current;
         var cache = BeginRead(thread, key);
-        var ticket = thread.SpareTicket ?? new LoadTicket();
-        thread.SpareTicket = null;
-
-        var read = new Read<TState, T>(this, ticket, key, loader, tags);
+        var read = Read<TState, T>.Rent(this, key, loader, tags);
         var result = read.AskAsync(cache, options, cancellationToken);
 
         // A load that this caller has joined may be complete already, and its value is no hit.
-        if (!result.IsCompletedSuccessfully || !(thread.HasHit || ticket.HasLoaded))
+        if (!result.IsCompletedSuccessfully || !(thread.HasHit || read.HasLoaded))
         {
             return FinishAsync(result, read, options, cancellationToken);
         }
 
-        ticket.HasLoaded = false;
-        thread.SpareTicket = ticket;
+        read.Return();
 
         // A new ValueTask is measurably faster than a copy of the one that was just written.
         return new ValueTask<T>(result.Result);
@@ -170,9 +166,9 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
     /// Microsoft's cache lets a caller join a load that is under way. That load may have begun before a removal that this caller must see. So
     /// a caller that did not load the value itself asks once more, which is usually a hit, and otherwise gets a load that began after it.
     /// </summary>
-    private async ValueTask<T> FinishAsync<TState, T>(
+    private async ValueTask<T> FinishAsync<T>(
         ValueTask<T> result,
-        Read<TState, T> read,
+        Read<T> read,
         HybridCacheEntryOptions? options,
         CancellationToken cancellationToken
     )
@@ -182,7 +178,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         // While the memory is off, removals may be missing, so any load that was under way is in doubt.
         var isInDoubt = _backplane.IsMemoryOff || _backplane.Removals.Remembers(read.Key, read.Tags);
 
-        return read.Ticket.HasLoaded || !isInDoubt
+        return read.HasLoaded || !isInDoubt
             ? value
             : await read.AskAsync(BeginRead(ReadingThread.Current, read.Key), options, cancellationToken)
                 .ConfigureAwait(false);
@@ -195,30 +191,31 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         Func<TState, object, CancellationToken, ValueTask<T>>? FactoryWithContext
     );
 
-    private readonly record struct Read<TState, T>(
-        ClusterHybridCache Cache,
-        LoadTicket Ticket,
-        string Key,
-        Loader<TState, T> Loader,
-        IEnumerable<string>? Tags
-    )
+    /// <summary>
+    /// One read, which Microsoft's cache gets as the state of its factory. This type does not name the type of the caller's state, because
+    /// the compiler of Native AOT assumes that the inner cache may be this class again. It would then nest the two types without end.
+    /// </summary>
+    private abstract class Read<T>
     {
+        public string Key { get; protected set; } = "";
+
+        public IEnumerable<string>? Tags { get; protected set; }
+
+        /// <summary>Whether the factory of this caller has run.</summary>
+        public bool HasLoaded { get; protected set; }
+
+        protected ClusterHybridCache? Cache { get; set; }
+
+        protected bool NeedsContext { get; set; }
+
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public ValueTask<T> AskAsync(
             HybridCache inner,
             HybridCacheEntryOptions? options,
             CancellationToken cancellationToken
         ) =>
-            Loader.FactoryWithContext is null
-                ? inner.GetOrCreateAsync(
-                    Key,
-                    this,
-                    static (read, stop) => read.LoadAsync(null, stop),
-                    options,
-                    Tags,
-                    cancellationToken
-                )
-                : Cache.AskWithContextAsync(
+            NeedsContext
+                ? Cache!.AskWithContextAsync(
                     inner,
                     Key,
                     this,
@@ -226,21 +223,66 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
                     options,
                     Tags,
                     cancellationToken
+                )
+                : inner.GetOrCreateAsync(
+                    Key,
+                    this,
+                    static (read, stop) => read.LoadAsync(null, stop),
+                    options,
+                    Tags,
+                    cancellationToken
                 );
+
+        protected abstract ValueTask<T> CallFactoryAsync(object? context, CancellationToken stop);
 
         /// <summary>This method is not async, because its caller must see the operation that it begins.</summary>
         private ValueTask<T> LoadAsync(object? context, CancellationToken stop)
         {
-            Ticket.HasLoaded = true;
-            var load = new CacheOperation(Cache._backplane.Removals, ValueSource.Factory, Key, Tags);
+            HasLoaded = true;
+            var load = new CacheOperation(Cache!._backplane.Removals, ValueSource.Factory, Key, Tags);
 
             // The scope needs no end, because Microsoft's cache runs each load in a flow of its own.
             Cache._backplane.BeginLoad();
-            var value = context is null
-                ? Loader.Factory!(Loader.State, stop)
-                : Loader.FactoryWithContext!(Loader.State, context, stop);
+            var value = CallFactoryAsync(context, stop);
             CacheOperation.Current = load;
             return value;
         }
+    }
+
+    /// <summary>A read with its caller's factory. A hit must not allocate, so each thread uses the object of its last completed read again.</summary>
+    private sealed class Read<TState, T> : Read<T>
+    {
+        [ThreadStatic]
+        private static Read<TState, T>? _spare;
+
+        private Loader<TState, T> _loader;
+
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public static Read<TState, T> Rent(
+            ClusterHybridCache cache,
+            string key,
+            Loader<TState, T> loader,
+            IEnumerable<string>? tags
+        )
+        {
+            var read = _spare ?? new();
+            _spare = null;
+            (read.Cache, read.Key, read.Tags, read._loader) = (cache, key, tags, loader);
+            read.NeedsContext = loader.FactoryWithContext is not null;
+            return read;
+        }
+
+        /// <summary>Keeps this object for the next read of the thread, without keeping the caller's objects alive.</summary>
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        public void Return()
+        {
+            (Cache, Key, Tags, _loader, HasLoaded) = (null, "", null, default, false);
+            _spare = this;
+        }
+
+        protected override ValueTask<T> CallFactoryAsync(object? context, CancellationToken stop) =>
+            context is null
+                ? _loader.Factory!(_loader.State, stop)
+                : _loader.FactoryWithContext!(_loader.State, context, stop);
     }
 }

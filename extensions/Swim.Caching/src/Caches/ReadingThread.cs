@@ -14,19 +14,10 @@ internal sealed class ReadingThread
     /// <summary>Whether the read has found a valid entry in the memory.</summary>
     public bool HasHit { get; set; }
 
-    /// <summary>A hit must not allocate, so the thread keeps the ticket that its last hit did not use.</summary>
-    public LoadTicket? SpareTicket { get; set; }
-
     /// <summary>A read begins, which has taken this time from this clock.</summary>
     public void Begin(TimeProvider clock, long utcTicks)
     {
         BeganAt = clock == TimeProvider.System ? utcTicks : 0;
         HasHit = false;
     }
-}
-
-/// <summary>Tells a caller whether its own factory has run.</summary>
-internal sealed class LoadTicket
-{
-    public bool HasLoaded { get; set; }
 }
