@@ -138,8 +138,8 @@ internal sealed partial class GuideParser
 
             steps.Add(new StartTerminal(line, command, isInClone));
 
-            // A reader needs a moment to change terminals. The first join compiles for 0.3 s on the protocol thread, so on two cores a
-            // member would warn that it runs late if the next `dotnet run` began in the same instant.
+            // A reader needs a moment to change terminals. On two cores, a member that is still joining could warn that it runs late
+            // if the next `dotnet run` began in the same instant.
             if (doMeet)
             {
                 steps.Add(new AwaitCluster(line));

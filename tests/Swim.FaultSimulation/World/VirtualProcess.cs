@@ -204,7 +204,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     public void Pause(double seconds) => _pausedUntil = _cluster.Ticks + TicksOf(seconds);
 
-    /// <summary>Pauses it, as a wait of its loop for the compiler would.</summary>
+    /// <summary>Pauses the process, and counts that time as a wait of its loop for the JIT compiler.</summary>
     public void Compile(double seconds)
     {
         Pause(seconds);

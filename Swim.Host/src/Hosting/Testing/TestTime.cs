@@ -81,7 +81,7 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
     /// <summary>Needless steps would change what the test sees, for example by ending the window of a rate limit.</summary>
     private async Task StepUntilAsync(Task task, TimeSpan limit, CancellationToken cancellationToken)
     {
-        var patientSince = TimeProvider.System.GetTimestamp();
+        var waitingSince = TimeProvider.System.GetTimestamp();
         var passedBefore = Volatile.Read(ref _passedTicks);
 
         for (var isOver = false; !task.IsCompleted && !isOver; )
@@ -105,11 +105,10 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
             await SettleAsync(cancellationToken).ConfigureAwait(false);
             var needsTime = waits.Exists(wait => !wait.Task.IsCompleted);
             var rest = limit - TimeSpan.FromTicks(Volatile.Read(ref _passedTicks) - passedBefore);
-            var patience = rest > TimeSpan.Zero ? TaskTimeout : FinalTimeout;
+            var timeout = rest > TimeSpan.Zero ? TaskTimeout : FinalTimeout;
 
             if (
-                task.IsCompleted
-                || (!needsTime && TimeProvider.System.GetElapsedTime(patientSince) < patience)
+                task.IsCompleted || (!needsTime && TimeProvider.System.GetElapsedTime(waitingSince) < timeout)
             )
             {
                 await task.WaitAsync(LookPeriod, cancellationToken)
@@ -117,12 +116,19 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
                 return true;
             }
 
-            if (rest > TimeSpan.Zero && (Advance(rest) == rest || needsTime))
+            if (rest <= TimeSpan.Zero)
             {
-                patientSince = TimeProvider.System.GetTimestamp();
+                return false;
             }
 
-            return rest > TimeSpan.Zero;
+            var step = Advance(rest);
+
+            if (step == rest || needsTime)
+            {
+                waitingSince = TimeProvider.System.GetTimestamp();
+            }
+
+            return true;
         }
     }
 

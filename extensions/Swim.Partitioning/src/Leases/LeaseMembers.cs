@@ -85,8 +85,8 @@ internal sealed class LeaseMembers
         || HasOtherFactsThan(_facts);
 
     /// <summary>
-    /// Returns whether all is as before that a lease with a holder reads, besides its candidates. If so, this instance also watches the processes
-    /// that the earlier one has watched, because those leases take no step that would read them again.
+    /// Returns whether a lease with a holder would read the same facts here as in the earlier object, apart from its candidates. Such a lease
+    /// then takes no step, so this object continues to watch the processes that the earlier object has watched.
     /// </summary>
     public bool TryContinue(LeaseMembers earlier)
     {
