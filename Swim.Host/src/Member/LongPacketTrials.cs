@@ -35,7 +35,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     private readonly List<Trial> _trials = [];
 
     // The paths that lose long packets. In each RetrialPeriod, one of these paths gets a new trial.
-    private readonly Queue<PeerPath> _narrow = [];
+    private readonly Queue<PeerPath> _lossyPaths = [];
     private long _retrialAt = MemberClock.Never;
 
     private long Now => member.Clock.Now;
@@ -55,7 +55,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     }
 
     /// <summary>Begins a trial of the path to a member, unless a trial has just ended or the path is already known to lose long packets.</summary>
-    public void Doubt(NodeIdentity other)
+    public void BeginTrialIfDue(NodeIdentity other)
     {
         if (
             member.IsActive(other)
@@ -68,7 +68,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     }
 
     /// <summary>Reports again that the path to a member loses long packets, because a channel may have been created after the verdict.</summary>
-    public void Remind(NodeIdentity other)
+    public void RepeatVerdict(NodeIdentity other)
     {
         if (table.Find(other) is { LongPackets: not LongPackets.Pass })
         {
@@ -92,7 +92,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
 
         if (header is { Kind: MessageKind.Ping, ProbeNumber: PingNumber })
         {
-            Doubt(header.Source);
+            BeginTrialIfDue(header.Source);
             return true;
         }
 
@@ -109,7 +109,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
         foreach (var (other, _) in _awaited.Where(pair => pair.Value.Until <= Now).ToList())
         {
             _awaited.Remove(other);
-            Doubt(other);
+            BeginTrialIfDue(other);
         }
 
         if (Now >= _retrialAt)
@@ -136,7 +136,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
 
     private void TryNextAgain()
     {
-        var path = _narrow.Dequeue();
+        var path = _lossyPaths.Dequeue();
 
         if (
             path.LongPackets != LongPackets.Pass
@@ -144,14 +144,14 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
             && table.Find(path.Peer) == path
         )
         {
-            _narrow.Enqueue(path);
+            _lossyPaths.Enqueue(path);
             _retrialAt = member.Clock.After(RetrialPeriod);
             Begin(path);
             return;
         }
 
         Judge(path, LongPackets.Pass);
-        _retrialAt = _narrow.Count > 0 ? Now : MemberClock.Never;
+        _retrialAt = _lossyPaths.Count > 0 ? Now : MemberClock.Never;
     }
 
     private void Advance(Trial trial)
@@ -265,13 +265,13 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
             return;
         }
 
-        if (areLost && !_narrow.Contains(path))
+        if (areLost && !_lossyPaths.Contains(path))
         {
-            _narrow.Enqueue(path);
+            _lossyPaths.Enqueue(path);
         }
 
         // When a path passes long packets again, the next path is tried at once, because it has probably recovered too.
-        if (_narrow.Count > 0)
+        if (_lossyPaths.Count > 0)
         {
             _retrialAt = areLost ? Math.Min(_retrialAt, member.Clock.After(RetrialPeriod)) : Now;
             DueAt = Math.Min(DueAt, _retrialAt);

@@ -13,13 +13,13 @@ internal sealed class OwnWrites(HostedMember member)
     /// <summary>
     /// Sets a key of the application. The value replaces all values that were written earlier by the clock, even values that are unknown here.
     /// </summary>
-    /// <param name="mark">The encoded lifetime of the value (R17.4); null for no lifetime.</param>
-    public void SetState(string key, ReadOnlyMemory<byte> value, NodeIdentity? mark = null) =>
-        Set(Time, key, value, mark ?? member.Identity, isPastLimit: false);
+    /// <param name="encodedLifetime">The encoded lifetime of the value (R17.4); null for no lifetime.</param>
+    public void SetState(string key, ReadOnlyMemory<byte> value, NodeIdentity? encodedLifetime = null) =>
+        Set(Time, key, value, encodedLifetime ?? member.Identity, isPastLimit: false);
 
     /// <summary>Removes a key of the application, even if the shared state is full (R17.10).</summary>
-    public void RemoveState(string key, NodeIdentity mark) =>
-        Set(Time, key, default, mark, isPastLimit: true);
+    public void RemoveState(string key, NodeIdentity encodedLifetime) =>
+        Set(Time, key, default, encodedLifetime, isPastLimit: true);
 
     /// <summary>
     /// Sets a key of one of Swim's features. The version follows the known version instead of the clock, so the value gets no advantage over values that are

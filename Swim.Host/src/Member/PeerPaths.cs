@@ -10,7 +10,7 @@ internal enum Carriers
 }
 
 /// <summary>What the message channel to a member has observed about TCP.</summary>
-internal enum TcpSign
+internal enum TcpObservation
 {
     /// <summary>A connection has opened.</summary>
     Connected,
@@ -97,18 +97,18 @@ internal sealed class PeerPaths : Feature
         && !(wasConnected ? HearsNoDatagrams : HearsOnlyStreams)
         && !(_table.Find(other) is { } path && IsBlocked(path));
 
-    public void NoteChannel(NodeIdentity other, TcpSign sign)
+    public void NoteChannel(NodeIdentity other, TcpObservation observation)
     {
-        if (sign == TcpSign.Connected)
+        if (observation == TcpObservation.Connected)
         {
             _table.Find(other)?.Dials.Clear();
         }
-        else if (sign == TcpSign.Stuck)
+        else if (observation == TcpObservation.Stuck)
         {
-            _trials.Doubt(other);
+            _trials.BeginTrialIfDue(other);
         }
 
-        _trials.Remind(other);
+        _trials.RepeatVerdict(other);
     }
 
     /// <summary>R16.9: records that a stream could not be connected, and logs the failure at most once a minute.</summary>
@@ -122,7 +122,7 @@ internal sealed class PeerPaths : Feature
         if (failure.IsRefusal)
         {
             path?.OnRefusal(Now);
-            _ports.LookAgain();
+            _ports.OnConnectionRefused();
             _member.Notice(new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, other));
         }
 

@@ -107,7 +107,7 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         );
 
     /// <summary>Schedules another look at the closed ports that await confirmation, because a connection was refused.</summary>
-    public void LookAgain() => DueAt = _closed.Count > 0 ? 0 : DueAt;
+    public void OnConnectionRefused() => DueAt = _closed.Count > 0 ? 0 : DueAt;
 
     public override void Tick()
     {

@@ -20,7 +20,7 @@ namespace Swim.Host;
 /// </para>
 /// <para>
 /// <b>State.</b> Each part owns its private tables. The state of one channel is in a <see cref="PeerChannel"/> with its <see cref="Outbox"/>,
-/// <see cref="DialState"/> and <see cref="EndSigns"/>, whose properties only their own methods set. <see cref="MessengerState"/>,
+/// <see cref="DialState"/> and <see cref="PeerEndState"/>, whose properties only their own methods set. <see cref="MessengerState"/>,
 /// <see cref="Peer"/>, <see cref="ChannelConnection"/>, <see cref="Transmission"/> and <see cref="Inbox"/> are shared, and several parts
 /// write them.
 /// </para>
@@ -179,7 +179,7 @@ internal sealed class Messenger
     {
         _state.DueAt = MemberClock.Never;
         Transmissions.Expire();
-        Stopping.HurryIfLate();
+        Stopping.AbortWaitsAfterTimeout();
         Connections.Tick();
         Dialer.TickDatagramSockets();
         Channels.ReviewWatched();

@@ -4,7 +4,7 @@ namespace Swim.Host;
 internal sealed class OwnOffer(Messenger messenger, MessengerState state)
 {
     private readonly HashSet<string> _capabilities = new(StringComparer.Ordinal) { MemberOffer.Channels };
-    private readonly Dictionary<string, (string Capability, string[] Aliases)> _shown = [];
+    private readonly Dictionary<string, (string Capability, string[] Aliases)> _aliasesByTopic = [];
     private MemberOffer _offer = MemberOffer.None;
 
     public MemberOffer Current => _offer;
@@ -34,7 +34,7 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
             return;
         }
 
-        if (_shown.TryGetValue(topic, out var earlier))
+        if (_aliasesByTopic.TryGetValue(topic, out var earlier))
         {
             _capabilities.Remove(earlier.Capability);
         }
@@ -44,7 +44,7 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
         }
 
         _capabilities.Add(capability);
-        _shown[topic] = (capability, aliases);
+        _aliasesByTopic[topic] = (capability, aliases);
         Declare();
     }
 
@@ -68,14 +68,14 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
             messenger.Publications.Topics.ToHashSet(StringComparer.Ordinal)
         )
         {
-            TakesDatagrams = true,
+            SupportsDatagrams = true,
             IsReplaceableVoter = true,
             IsDispensable = _capabilities
                 .Concat(messenger.Subscriptions.Inboxes.Keys)
                 .Concat(messenger.Publications.Topics)
                 .All(HasFallback),
         };
-        state.Effects.Declare(_offer.WithAliases(_shown.Values.SelectMany(shown => shown.Aliases)));
+        state.Effects.Declare(_offer.WithAliases(_aliasesByTopic.Values.SelectMany(shown => shown.Aliases)));
 
         if (state.Self is not null)
         {
@@ -86,7 +86,7 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
     }
 
     public Inbox? InboxOfAlias(string name) =>
-        _shown.FirstOrDefault(shown => shown.Value.Aliases.Contains(name)).Key is { } topic
+        _aliasesByTopic.FirstOrDefault(shown => shown.Value.Aliases.Contains(name)).Key is { } topic
             ? messenger.Subscriptions.Inboxes.GetValueOrDefault(topic)
             : null;
 

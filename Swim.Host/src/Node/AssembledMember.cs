@@ -59,7 +59,7 @@ internal sealed class AssembledMember
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
         EndWatch = new EndWatch(Member, world.PostToMessenger);
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
-        Diagnosis.Hints.Changed = ExtensionFeed.LookSoon;
+        Diagnosis.Hints.Changed = ExtensionFeed.ScheduleComparison;
         var checkup = new Checkup(Member, Diagnosis.Hints, world.Checks.ReadAdvice);
         Member.Start([
             Diagnosis,

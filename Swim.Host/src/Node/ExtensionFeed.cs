@@ -18,17 +18,17 @@ internal sealed class ExtensionFeed(Action<Action<Messenger>> post) : Feature
     {
         if (MemberView.PhaseOf(before) != MemberView.PhaseOf(after))
         {
-            LookSoon();
+            ScheduleComparison();
         }
     }
 
-    public void LookSoon() => DueAt = _target is null ? MemberClock.Never : 0;
+    public void ScheduleComparison() => DueAt = _target is null ? MemberClock.Never : 0;
 
     public void Published(ClusterEvent published) => _target?.Extensions.Tell(published);
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        LookSoon();
+        ScheduleComparison();
 
         if (DueAt == 0)
         {
@@ -37,9 +37,9 @@ internal sealed class ExtensionFeed(Action<Action<Messenger>> post) : Feature
         }
     }
 
-    public override void Probed(in SwimProbe probe) => LookSoon();
+    public override void Probed(in SwimProbe probe) => ScheduleComparison();
 
-    public override void Noticed(Finding finding) => LookSoon();
+    public override void Noticed(Finding finding) => ScheduleComparison();
 
     public override void Tick()
     {

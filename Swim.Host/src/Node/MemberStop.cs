@@ -146,7 +146,7 @@ internal sealed class MemberStop(
                 .ConfigureAwait(false)
         )
         {
-            await TryAnnounceAsync(Handover.Hurry, CancellationToken.None).ConfigureAwait(false);
+            await TryAnnounceAsync(Handover.AnnounceNow, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -156,7 +156,7 @@ internal sealed class MemberStop(
     /// </summary>
     public void Rejoin()
     {
-        Handover.Hurry();
+        Handover.AnnounceNow();
         Member.Rejoin();
     }
 
@@ -174,7 +174,7 @@ internal sealed class MemberStop(
             // A member of an earlier release is still receiving the data, and would refuse the data after the leave.
             await AwaitRoundAsync(Handover.WhenLeft, steps, limit.Token, shutdown).ConfigureAwait(false);
             limit.Ensure(Times.Disposal);
-            await TryAnnounceAsync(Handover.Hurry, limit.Token).ConfigureAwait(false);
+            await TryAnnounceAsync(Handover.AnnounceNow, limit.Token).ConfigureAwait(false);
         }
     }
 
@@ -203,7 +203,7 @@ internal sealed class MemberStop(
 
         member.Post(() => Handover.Begin(isStopping: true));
         return await TryWaitAsync(Handover.WhenLeft, Times.RoundBeforeLeave, limit).ConfigureAwait(false)
-            || await TryAnnounceAsync(Handover.HurryUnlessNeeded, limit).ConfigureAwait(false);
+            || await TryAnnounceAsync(Handover.AnnounceUnlessNeeded, limit).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -216,7 +216,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         set
         {
             _parts.Diagnosis.SeedsMisconfiguration = value;
-            _loop.Post(_parts.ExtensionFeed.LookSoon);
+            _loop.Post(_parts.ExtensionFeed.ScheduleComparison);
         }
     }
 
@@ -274,7 +274,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged -= OnSeedsChanged);
 
         // Without LeaveOnDispose, a leave that the application has begun may still wait for its handover.
-        _loop.StopAfter(_parts.Handovers.Leaving.Hurry);
+        _loop.StopAfter(_parts.Handovers.Leaving.AnnounceNow);
 
         // A handler of the user, or a disk, may hang.
         await Completion.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

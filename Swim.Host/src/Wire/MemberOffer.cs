@@ -38,7 +38,7 @@ internal sealed record MemberOffer(
     public bool IsDispensable { get; init; }
 
     /// <summary>R20.14: whether it accepts connections of datagrams.</summary>
-    public bool TakesDatagrams { get; init; }
+    public bool SupportsDatagrams { get; init; }
 
     /// <summary>R22.3: whether the holder of a lease may replace it as a voter without the long wait.</summary>
     public bool IsReplaceableVoter { get; init; }
@@ -93,7 +93,7 @@ internal sealed record MemberOffer(
             .. Capabilities.Select(name => $"can={Escape(name)}"),
             .. Publications.Select(name => $"pub={Escape(name)}"),
             .. Subscriptions.Select(one => $"sub={Escape(one.Key)}={one.Value}"),
-            .. TakesDatagrams ? [DatagramsWord] : Array.Empty<string>(),
+            .. SupportsDatagrams ? [DatagramsWord] : Array.Empty<string>(),
             .. IsReplaceableVoter ? [ReplaceableWord] : Array.Empty<string>(),
             .. IsStrict ? [StrictWord] : Array.Empty<string>(),
         ];
@@ -140,7 +140,7 @@ internal sealed record MemberOffer(
             ? null
             : new MemberOffer(capabilities.AsReadOnly(), subscriptions, publications)
             {
-                TakesDatagrams = words.Contains(DatagramsWord),
+                SupportsDatagrams = words.Contains(DatagramsWord),
                 IsReplaceableVoter = words.Contains(ReplaceableWord),
                 IsStrict = words.Contains(StrictWord),
             };

@@ -16,14 +16,14 @@ internal sealed record WitnessVotes(long? Open, long[] Won, bool HasFailed);
 /// <param name="IsRenewed">Whether the row has changed within <see cref="WatchedRows.Lifetime"/>.</param>
 /// <param name="ChangedAt">The latest time at which the process may have made a removal from a cache.</param>
 /// <param name="QuietUntil">The process has made no removal between <paramref name="ChangedAt"/> and this time; null if no such time is known yet.</param>
-/// <param name="StillFor">How long the reads have shown the row unchanged.</param>
+/// <param name="UnchangedFor">How long the reads have shown the row unchanged.</param>
 /// <param name="KnownFor">How long ago a read first showed the row.</param>
 /// <param name="Reservations">R24.7: the leases that the process may hold or claim, as of the last read; null if its release has no reservations.</param>
 internal sealed record WatchedRow(
     bool IsRenewed,
     long ChangedAt,
     long? QuietUntil,
-    TimeSpan StillFor,
+    TimeSpan UnchangedFor,
     TimeSpan KnownFor,
     WitnessReservations? Reservations
 );

@@ -13,7 +13,7 @@ namespace Swim.Host;
 internal sealed class ProcessEnds(IMemberContext member)
 {
     /// <summary>How long a row must stay unchanged to confirm an end. A running process renews its row within this time, unless the renewal is late.</summary>
-    public static readonly TimeSpan StillTime = WitnessKeeper.RenewPeriod * 1.25;
+    public static readonly TimeSpan UnchangedTime = WitnessKeeper.RenewPeriod * 1.25;
 
     private const int MaxInquiries = 1024;
 
@@ -77,7 +77,7 @@ internal sealed class ProcessEnds(IMemberContext member)
         lock (_lock)
         {
             // If the row was renewed after the evidence of an end appeared, the evidence was false, so only the expiry of the row shows an end.
-            return row.StillFor < StillTime
+            return row.UnchangedFor < UnchangedTime
                 || row.QuietUntil > _inquiries.GetValueOrDefault(process)?.SignsAt;
         }
     }
@@ -158,7 +158,7 @@ internal sealed class ProcessEnds(IMemberContext member)
         !_witness.Works
         || (
             _witness.LastRead is { Rows: var rows }
-            && !(rows.GetValueOrDefault(process)?.StillFor < StillTime)
+            && !(rows.GetValueOrDefault(process)?.UnchangedFor < UnchangedTime)
             && !IsRunning(process)
         );
 

@@ -13,7 +13,7 @@ internal sealed class VoteRequest(NodeIdentity owner, long vote)
     public long EndsAt { get; set; }
 
     /// <summary>Whether the last answer has given the vote to this member.</summary>
-    public bool IsTaken { get; set; }
+    public bool IsGranted { get; set; }
 }
 
 /// <summary>
@@ -60,14 +60,14 @@ internal sealed class VoteRequests
 
     public void Answered(VoteRequest request, bool isTaken, long now)
     {
-        if (isTaken && request.IsTaken && !Won.Contains(request.Vote))
+        if (isTaken && request.IsGranted && !Won.Contains(request.Vote))
         {
             Won = [.. Won.TakeLast(MaxWon - 1), request.Vote];
             request.EndsAt = now + RepeatTime;
         }
 
         var isOpen = isTaken && !Won.Contains(request.Vote);
-        request.IsTaken = isTaken;
+        request.IsGranted = isTaken;
         request.DueAt = now + (isOpen ? ConfirmationTime : WitnessKeeper.RenewPeriod.Ticks);
     }
 }

@@ -273,7 +273,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
     {
         for (var at = 0; at < bytes.Length && !IsClosed; )
         {
-            var room = Connection!.Frames.Room.Span;
+            var room = Connection!.Frames.ReceiveBuffer.Span;
             var most = Math.Min(room.Length, bytes.Length - at);
             var count = owner.Random.Next(4) == 0 ? owner.Random.Next(1, most + 1) : most;
             bytes.AsSpan(at, count).CopyTo(room);

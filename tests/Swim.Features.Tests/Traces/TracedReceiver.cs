@@ -34,7 +34,7 @@ internal sealed class TracedReceiver : TracedEnd
             source = Source,
             isStarted = Channel?.Started.Contains(Name) == true,
             isReady = _subscriber.ReadyAt is not null,
-            wholeAsOf = Words.Ping(Channel?.WholeAsOf ?? 0),
+            wholeAsOf = Words.Ping(Channel?.ConfirmedUntil ?? 0),
         };
 
     protected override void Show()

@@ -164,11 +164,11 @@ public sealed class HandoverRequestBytesTests
     }
 
     [Theory]
-    [InlineData(nameof(LeaverSign.IsHandingOver), "01")]
-    [InlineData(nameof(LeaverSign.HasHandedOver), "02")]
+    [InlineData(nameof(LeaverProgress.IsHandingOver), "01")]
+    [InlineData(nameof(LeaverProgress.HasHandedOver), "02")]
     public void Status_of_a_member_that_has_left_begins_with_its_sign(string sign, string expected)
     {
-        var (request, _) = Exchange(HandoverRequest.StatusWith(Enum.Parse<LeaverSign>(sign)));
+        var (request, _) = Exchange(HandoverRequest.StatusWith(Enum.Parse<LeaverProgress>(sign)));
 
         GoldenBytes.AssertEqual($"00 00 04030201 {expected} 00000000000000 00000000", request.Content);
     }

@@ -19,7 +19,7 @@ public sealed class OfferBytesTests
             new HashSet<string> { "a b" }
         )
         {
-            TakesDatagrams = true,
+            SupportsDatagrams = true,
             IsReplaceableVoter = isReplaceable,
             IsStrict = isStrict,
         };

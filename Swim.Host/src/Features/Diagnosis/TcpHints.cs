@@ -11,12 +11,12 @@ internal sealed class TcpHints(HostedMember member, HintBoard board) : Feature
     private bool IsOwnFault => _blocked.Count > 1 && 2 * _blocked.Count > member.Snapshot.Members.Count;
 
     /// <summary>Takes what the messenger has seen of TCP to a member (R20.14), and passes it on to the owner of the paths.</summary>
-    public void Note(NodeIdentity other, TcpSign sign)
+    public void Note(NodeIdentity other, TcpObservation sign)
     {
         var address = NodeIdentity.Unknown(other.EndPoint);
         member.Paths.NoteChannel(other, sign);
 
-        if (sign != TcpSign.Blocked)
+        if (sign != TcpObservation.Blocked)
         {
             Forget(address);
             return;

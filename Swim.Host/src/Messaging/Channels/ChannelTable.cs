@@ -177,7 +177,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
             channel.Outbox.End - channel.Outbox.First + channel.Lanes.Values.Sum(lane => lane.Waiters.Count),
             channel.Outbox.Bytes,
             channel.IsConnected,
-            channel.IsOutboxFull || channel.FullThere.Count > 0,
-            [.. channel.FullThere.Take(MaxBlockedNames)]
+            channel.IsOutboxFull || channel.RemoteFullQueues.Count > 0,
+            [.. channel.RemoteFullQueues.Take(MaxBlockedNames)]
         );
 }

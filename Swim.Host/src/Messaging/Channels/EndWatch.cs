@@ -59,7 +59,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
 
         if (!member.Paths.TrustsClosedPort(closure.Process, wasConnected: true))
         {
-            Tell(inquiry);
+            ReportVerdict(inquiry);
             return;
         }
 
@@ -82,7 +82,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
         {
             refuted.Fate = Fate.Heard;
             Drop(AddressOf(sender));
-            Tell(refuted);
+            ReportVerdict(refuted);
         }
 
         if (_lackingContact.Count > 0)
@@ -200,7 +200,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
             if (port == PortVerdict.Forbidden && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
                 inquiry.Fate = Fate.Rejected;
-                Tell(inquiry);
+                ReportVerdict(inquiry);
                 return;
             }
 
@@ -209,7 +209,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
                 inquiry.Fate = hadContact ? Fate.Ended : Fate.Rejected;
             }
 
-            Tell(inquiry);
+            ReportVerdict(inquiry);
 
             if (inquiry.Fate == Fate.Unknown && attempts > 1 && IsOpen(inquiry))
             {
@@ -227,7 +227,7 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
     private bool IsOpen(Inquiry inquiry) =>
         _inquiries.GetValueOrDefault(AddressOf(inquiry.Closure.Process)) == inquiry;
 
-    private void Tell(Inquiry inquiry)
+    private void ReportVerdict(Inquiry inquiry)
     {
         var fate = inquiry.Fate;
         post(messenger => messenger.Evidence.Examined(inquiry.Closure, fate));

@@ -79,7 +79,7 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
     /// <summary>
     /// After the timeout of the stop, ends the calls and waiting messages that delay a farewell, while there is still time to send the farewell.
     /// </summary>
-    public void HurryIfLate()
+    public void AbortWaitsAfterTimeout()
     {
         if (state.Now < _hurryAt)
         {

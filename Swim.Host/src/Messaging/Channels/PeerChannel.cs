@@ -57,9 +57,9 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     public long AbsentSince { get; private set; }
     public bool HasSaidFarewell { get; private set; }
 
-    public EndSigns Signs { get; } = new(peer.Identity);
+    public PeerEndState Signs { get; } = new(peer.Identity);
 
-    /// <inheritdoc cref="EndSigns.HasStopped"/>
+    /// <inheritdoc cref="PeerEndState.HasStopped"/>
     public bool HasPeerStopped => Signs.HasStopped;
 
     /// <summary>R20.11: whether the other process is known to have ended.</summary>
@@ -71,7 +71,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     public bool IsOutboxFull { get; private set; }
 
     /// <summary>The names whose queues at the other end are full, so that senders at this end must wait.</summary>
-    public IReadOnlyCollection<string> FullThere => _fullThere.Keys;
+    public IReadOnlyCollection<string> RemoteFullQueues => _fullThere.Keys;
 
     /// <summary>For each name, the messages that wait for room or have skipped this channel. <see cref="Backpressure"/> changes this collection.</summary>
     public Dictionary<string, Lane> Lanes { get; } = new(StringComparer.Ordinal);
@@ -104,7 +104,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     /// The names whose queues at this end are full, each with the credit, in bytes, that the next status grants to the other end.
     /// <see cref="QueueCredit"/> changes this collection.
     /// </summary>
-    public Dictionary<string, long> FullHere { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, long> LocalFullQueues { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
     /// The topics that the other end has begun to send for the current subscriptions of this end. <see cref="Subscriptions"/> changes this
@@ -113,7 +113,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     public HashSet<string> Started { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The time before which every message that the other end accepted has arrived, or is marked as missing (R20.7).</summary>
-    public long WholeAsOf { get; private set; }
+    public long ConfirmedUntil { get; private set; }
 
     /// <summary>The calls of the other process that have not ended, by their ids. <see cref="CallTable"/> changes this collection.</summary>
     public Dictionary<ulong, IncomingCall> IncomingCalls { get; } = [];
@@ -223,7 +223,7 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         UnreportedBytes = 0;
     }
 
-    public void OnEcho(long pingedAt) => WholeAsOf = Math.Max(WholeAsOf, pingedAt);
+    public void OnEcho(long pingedAt) => ConfirmedUntil = Math.Max(ConfirmedUntil, pingedAt);
 
     public void KeepBaggage(TraceHeaders? announced) => _nextTrace = announced;
 

@@ -19,7 +19,7 @@ internal sealed class Peer(NodeIdentity identity)
     public bool HadOffer { get; set; }
 
     /// <summary>Whether an offer of the peer has said that it understands segments, which carry a connection in datagrams (R20.14).</summary>
-    public bool TakesDatagrams { get; set; }
+    public bool SupportsDatagrams { get; set; }
 
     /// <summary>Whether datagrams are better than TCP, because the path to the peer loses long packets (R16.11).</summary>
     public bool AvoidsTcp { get; set; }
@@ -68,7 +68,7 @@ internal sealed class PeerDirectory
             _publishers.Move(peer, peer.Offer.Publications, offer.Publications);
             peer.Offer = offer;
             peer.HadOffer |= offer.SpeaksChannels;
-            peer.TakesDatagrams |= offer.TakesDatagrams;
+            peer.SupportsDatagrams |= offer.SupportsDatagrams;
         }
     }
 

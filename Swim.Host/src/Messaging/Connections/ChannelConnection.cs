@@ -22,7 +22,7 @@ internal interface IMessengerEffects
     void Examine(Closure closure);
 
     /// <summary>Tells the member whether TCP to another member connects, is blocked or is stuck.</summary>
-    void NoteTcp(NodeIdentity to, TcpSign sign);
+    void NoteTcp(NodeIdentity to, TcpObservation sign);
 
     /// <summary>Asks the member to send a segment in a datagram.</summary>
     void SendSegment(NodeIdentity to, ChannelSegment segment);

@@ -121,7 +121,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
         if (!channel.Connection.UsesDatagrams)
         {
-            state.Effects.NoteTcp(channel.Peer.Identity, TcpSign.Connected);
+            state.Effects.NoteTcp(channel.Peer.Identity, TcpObservation.Connected);
         }
 
         ForgetTrial(channel);
@@ -191,7 +191,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         var hasWorseCarrier = channel.IsConnected && !IsPreferred(channel.Connection!);
         var triesTcp = hasWorseCarrier && !channel.Peer.AvoidsTcp && !state.IsStopping;
         var triesDatagrams =
-            channel.Peer.TakesDatagrams
+            channel.Peer.SupportsDatagrams
             && (
                 channel.Connection is null or { Stage: ConnectionStage.Greeting }
                 || (hasWorseCarrier && channel.Peer.AvoidsTcp)
@@ -232,7 +232,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
         if (triesTcp && channel.Dials.IsTcpBlocked)
         {
-            state.Effects.NoteTcp(peer, TcpSign.Blocked);
+            state.Effects.NoteTcp(peer, TcpObservation.Blocked);
         }
     }
 }

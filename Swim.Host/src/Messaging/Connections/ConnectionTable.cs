@@ -148,7 +148,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
 
         if (connection.Oldest.Heartbeats > (connections > Heartbeats.ManyConnections ? 3 : 2))
         {
-            state.Effects.NoteTcp(connection.Channel.Peer.Identity, TcpSign.Stuck);
+            state.Effects.NoteTcp(connection.Channel.Peer.Identity, TcpObservation.Stuck);
         }
     }
 

@@ -176,7 +176,7 @@ internal sealed class DatagramSocket : IChannelSocket
     {
         while (!bytes.IsEmpty && !IsClosed)
         {
-            var room = _connection.Frames.Room.Span;
+            var room = _connection.Frames.ReceiveBuffer.Span;
             var count = Math.Min(room.Length, bytes.Length);
             bytes[..count].CopyTo(room);
             bytes = bytes[count..];

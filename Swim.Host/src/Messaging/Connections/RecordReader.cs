@@ -9,7 +9,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
     /// <summary>Counts the records that have arrived on all connections, except for heartbeats and their echoes.</summary>
     public long MessageCount { get; private set; }
 
-    /// <summary>Handles bytes that have arrived in the connection's <see cref="ChannelFrames.Room"/>, and reads all frames that are now complete.</summary>
+    /// <summary>Handles bytes that have arrived in the connection's <see cref="ChannelFrames.ReceiveBuffer"/>, and reads all frames that are now complete.</summary>
     public void Received(ChannelConnection connection, int count)
     {
         connection.HeardAt = state.Now;

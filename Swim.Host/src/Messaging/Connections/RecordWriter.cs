@@ -74,7 +74,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
 
         if (channel.IsLocal)
         {
-            var granted = new Dictionary<string, long>(channel.FullHere);
+            var granted = new Dictionary<string, long>(channel.LocalFullQueues);
             QueueCredit.ClearGrants(channel);
             messenger.Backpressure.OnCredit(channel, granted);
         }
@@ -90,7 +90,11 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
         if (channel.IsStatusDue || (channel.Outbox.HasUnsent && channel.UnreportedBytes > 0))
         {
             frames.Write(
-                ChannelRecords.Status(channel.Received, channel.IsPingDue ? state.Now : 0, channel.FullHere)
+                ChannelRecords.Status(
+                    channel.Received,
+                    channel.IsPingDue ? state.Now : 0,
+                    channel.LocalFullQueues
+                )
             );
             QueueCredit.ClearGrants(channel);
             channel.NoteStatusSent();

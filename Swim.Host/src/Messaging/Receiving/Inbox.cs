@@ -43,8 +43,8 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
         {
             if (source.IsPublisher && !channel.IsLocal)
             {
-                var isConfirmed = channel.Started.Contains(name) && channel.WholeAsOf > 0;
-                _confirmedAt = Math.Min(_confirmedAt, isConfirmed ? channel.WholeAsOf : source.Since);
+                var isConfirmed = channel.Started.Contains(name) && channel.ConfirmedUntil > 0;
+                _confirmedAt = Math.Min(_confirmedAt, isConfirmed ? channel.ConfirmedUntil : source.Since);
             }
         }
 
@@ -71,7 +71,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     private bool _isReaderWaiting;
 
     // The confirmed time of the message that the reader dequeued last. It applies until the reader asks for the next message.
-    private long? _takenConfirmedAt;
+    private long? _dequeuedConfirmedAt;
 
     public Inbox Inbox => inbox;
 
@@ -96,7 +96,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 
     /// <summary>The time before which the reader has handled every published message that has reached the queue.</summary>
     public long HandledUntil =>
-        _takenConfirmedAt ?? (_queue.TryPeek(out var next) ? next.ConfirmedAt : MemberClock.Never);
+        _dequeuedConfirmedAt ?? (_queue.TryPeek(out var next) ? next.ConfirmedAt : MemberClock.Never);
 
     /// <summary>Whether the subscription has ended, so that nothing more is queued.</summary>
     public bool HasEnded { get; private set; }
@@ -154,13 +154,13 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
     {
         if (!_queue.TryDequeue(out var entry))
         {
-            _takenConfirmedAt = null;
+            _dequeuedConfirmedAt = null;
             _isReaderWaiting = true;
             return null;
         }
 
         var message = entry.Message;
-        _takenConfirmedAt = entry.ConfirmedAt;
+        _dequeuedConfirmedAt = entry.ConfirmedAt;
 
         if (message.Kind == SwimMessageKind.Gap && _openGaps.GetValueOrDefault(message.Sender) == message)
         {

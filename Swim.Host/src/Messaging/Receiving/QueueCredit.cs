@@ -26,7 +26,7 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
     {
         if (inbox.IsFull && inbox.Paused.Add(channel))
         {
-            channel.FullHere[inbox.Name] = 0;
+            channel.LocalFullQueues[inbox.Name] = 0;
             messenger.Writer.SendStatus(channel);
         }
     }
@@ -44,7 +44,7 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
 
         foreach (var channel in paused)
         {
-            channel.FullHere.Remove(inbox.Name);
+            channel.LocalFullQueues.Remove(inbox.Name);
             messenger.Writer.SendStatus(channel);
         }
     }
@@ -52,9 +52,9 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
     /// <summary>Resets the credit that a status has just carried, so that the next status does not grant it again.</summary>
     public static void ClearGrants(PeerChannel channel)
     {
-        foreach (var name in channel.FullHere.Keys)
+        foreach (var name in channel.LocalFullQueues.Keys)
         {
-            channel.FullHere[name] = 0;
+            channel.LocalFullQueues[name] = 0;
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
 
         foreach (var channel in inbox.Paused.ToList())
         {
-            channel.FullHere[inbox.Name] += credit;
+            channel.LocalFullQueues[inbox.Name] += credit;
             messenger.Writer.SendStatus(channel);
         }
     }

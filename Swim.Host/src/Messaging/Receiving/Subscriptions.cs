@@ -144,7 +144,7 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     public void RequestConfirmation(Subscriber subscriber, TimeSpan olderThan)
     {
         var late = subscriber.Inbox.Sources.Keys.Where(one =>
-            one.IsConnected && state.Now - one.WholeAsOf > olderThan.Ticks
+            one.IsConnected && state.Now - one.ConfirmedUntil > olderThan.Ticks
         );
 
         foreach (var channel in late.ToList())

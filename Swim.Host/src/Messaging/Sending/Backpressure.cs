@@ -10,7 +10,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     /// Puts a message into the outbox of a channel, or else into the lane where the messages of its name wait for room. A publish that must not wait
     /// skips the channel.
     /// </summary>
-    public void Offer(PeerChannel channel, Transmission transmission)
+    public void Enqueue(PeerChannel channel, Transmission transmission)
     {
         var name = transmission.Name;
         var lane = channel.Lanes.Count == 0 ? null : channel.Lanes.GetValueOrDefault(name);

@@ -53,7 +53,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     {
         foreach (var channel in CountMessage(transmission.Name).Subscribers)
         {
-            messenger.Backpressure.Offer(channel, transmission);
+            messenger.Backpressure.Enqueue(channel, transmission);
         }
 
         messenger.Backpressure.EndIfAccepted(transmission);

@@ -235,7 +235,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
             return;
         }
 
-        messenger.Backpressure.Offer(messenger.Channels.ChannelTo(peer), transmission);
+        messenger.Backpressure.Enqueue(messenger.Channels.ChannelTo(peer), transmission);
         messenger.Backpressure.EndIfAccepted(transmission);
     }
 }

@@ -96,7 +96,11 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         try
         {
             // Only this thread touches the receive buffer, so the read needs no lock.
-            var count = _socket!.Receive(_connection.Frames.Room.Span, SocketFlags.None, out var error);
+            var count = _socket!.Receive(
+                _connection.Frames.ReceiveBuffer.Span,
+                SocketFlags.None,
+                out var error
+            );
 
             if (count > 0)
             {

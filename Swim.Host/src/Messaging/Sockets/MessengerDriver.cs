@@ -23,7 +23,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     private Dialer? _dial;
     private Action<MemberOffer>? _declare;
     private Action<Closure>? _examine;
-    private Action<NodeIdentity, TcpSign>? _noteTcp;
+    private Action<NodeIdentity, TcpObservation>? _noteTcp;
     private Action<NodeIdentity, ChannelSegment>? _send;
     private volatile MemberOffer? _offer;
 
@@ -52,7 +52,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         Dialer dial,
         Action<MemberOffer> declare,
         Action<Closure> examine,
-        Action<NodeIdentity, TcpSign> noteTcp,
+        Action<NodeIdentity, TcpObservation> noteTcp,
         Action<NodeIdentity, ChannelSegment> send
     )
     {
@@ -142,7 +142,7 @@ internal sealed class MessengerDriver : IMessengerEffects
 
     void IMessengerEffects.Examine(Closure closure) => _examine!(closure);
 
-    void IMessengerEffects.NoteTcp(NodeIdentity to, TcpSign sign) => _noteTcp!(to, sign);
+    void IMessengerEffects.NoteTcp(NodeIdentity to, TcpObservation sign) => _noteTcp!(to, sign);
 
     void IMessengerEffects.SendSegment(NodeIdentity to, ChannelSegment segment) => _send!(to, segment);
 

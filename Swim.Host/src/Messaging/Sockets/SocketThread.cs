@@ -142,7 +142,7 @@ internal sealed class SocketThread : ISerialQueue
                 busyAt = Environment.TickCount64;
             }
 
-            EndPause();
+            PostDelayedWork();
             ServeSockets();
 
             if (HasWork || _delayed.Count > 0)
@@ -191,7 +191,7 @@ internal sealed class SocketThread : ISerialQueue
         }
     }
 
-    private void EndPause()
+    private void PostDelayedWork()
     {
         if (_delayed.Count > 0)
         {

@@ -33,12 +33,12 @@ internal sealed class ChannelFrames : IDisposable
     public ChannelCipher? Cipher { get; set; }
 
     /// <summary>The free part of the receive buffer, into which the socket reads. It is never empty.</summary>
-    public Memory<byte> Room => _input.AsMemory(_inputEnd);
+    public Memory<byte> ReceiveBuffer => _input.AsMemory(_inputEnd);
 
     /// <summary>The size in bytes of the frame that is being built.</summary>
     public int PendingSize => _outputEnd - PrefixSize;
 
-    /// <summary>Records how many bytes have arrived in <see cref="Room"/>. Then call <see cref="TryRead"/> until it returns false.</summary>
+    /// <summary>Records how many bytes have arrived in <see cref="ReceiveBuffer"/>. Then call <see cref="TryRead"/> until it returns false.</summary>
     public void Filled(int count)
     {
         _inputEnd += count;

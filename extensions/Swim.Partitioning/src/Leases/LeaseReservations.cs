@@ -21,7 +21,7 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
     // The reservations that are no longer needed, each with the time at which it is removed.
     private readonly Dictionary<KeptLease, AwakeTime> _lingering = [];
     private long _version;
-    private bool _hasNews;
+    private bool _isPublishPending;
 
     /// <summary>Returns what the witness shows about a lease, as input for the lease's next step.</summary>
     public Rows<NodeIdentity> RowsOf(KeptLease lease, LeaseMembers members)
@@ -178,16 +178,16 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
     /// <summary>Schedules one write of all reservations, so that thousands of leases that change at once share one statement.</summary>
     private void PublishSoon()
     {
-        if (!_hasNews)
+        if (!_isPublishPending)
         {
-            _hasNews = true;
+            _isPublishPending = true;
             effects.Post(Publish);
         }
     }
 
     private void Publish()
     {
-        _hasNews = false;
+        _isPublishPending = false;
         var all = _reservations.Keys.Aggregate(
             WitnessReservations.None,
             (reservations, lease) => reservations.With(lease.Reservation)

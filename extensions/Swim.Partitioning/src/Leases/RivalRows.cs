@@ -9,7 +9,7 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
 {
     // The longest gap between two rows whose processes may still have run at the same time. A process runs for up to one period after its last
     // renewal, and the row of a new process appears only with the next read.
-    private static readonly TimeSpan OverlapMargin = 2 * ProcessEnds.StillTime;
+    private static readonly TimeSpan OverlapMargin = 2 * ProcessEnds.UnchangedTime;
 
     // The cached result of FindHeirs, with the rows from which it was computed.
     private (object? Rows, HashSet<NodeIdentity> Processes) _heirs = (null, []);
@@ -76,7 +76,7 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
         {
             var longestGap = rows[process].KnownFor + OverlapMargin;
 
-            if (line.Exists(other => rows[other].StillFor < longestGap && !other.HasSameAddress(process)))
+            if (line.Exists(other => rows[other].UnchangedFor < longestGap && !other.HasSameAddress(process)))
             {
                 heirs.Add(process);
                 line.Add(process);
@@ -86,7 +86,8 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
         return heirs;
     }
 
-    private static bool IsOpen(WatchedRow row) => !row.IsRenewed && row.StillFor < ProcessEnds.StillTime;
+    private static bool IsOpen(WatchedRow row) =>
+        !row.IsRenewed && row.UnchangedFor < ProcessEnds.UnchangedTime;
 
     private bool IsOlder(NodeIdentity process) => process.Generation < Snapshot.Identity.Generation;
 

@@ -301,7 +301,7 @@ internal sealed class RawChannel : IChannelSocket
     {
         for (var at = 0; at < bytes.Length && !IsClosed; )
         {
-            var room = Connection.Frames.Room;
+            var room = Connection.Frames.ReceiveBuffer;
             var count = Math.Min(room.Length, bytes.Length - at);
             bytes.AsMemory(at, count).CopyTo(room);
             at += count;

@@ -89,7 +89,8 @@ internal sealed class JoinHandover(
 
     public void NoteOffered(Packet<NodeIdentity> packet) => _fetch?.NoteOffered(packet);
 
-    public void NoteSign(NodeIdentity leaver, LeaverSign sign) => _fetch?.Sources.NoteSign(leaver, sign);
+    public void OnLeaverProgress(NodeIdentity leaver, LeaverProgress progress) =>
+        _fetch?.Sources.OnLeaverProgress(leaver, progress);
 
     public void OnReply(HandoverReply reply) => _fetch?.OnReply(reply);
 

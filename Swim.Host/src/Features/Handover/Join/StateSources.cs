@@ -35,7 +35,7 @@ internal sealed class StateSources(
     // The members that were active during the fetch and are not any more, with the time of that change.
     private readonly Dictionary<NodeIdentity, HandoverTime> _gone = [];
     private readonly HashSet<NodeIdentity> _ended = [];
-    private readonly Dictionary<NodeIdentity, LeaverSign> _signs = [];
+    private readonly Dictionary<NodeIdentity, LeaverProgress> _leavers = [];
     private readonly uint _number = sender.DrawNumber();
     private HandoverTime _askAt;
     private HandoverTime _pollAt;
@@ -54,14 +54,14 @@ internal sealed class StateSources(
         !Ready.Any() && member.Snapshot.Members.All(one => IsFetching(one.Identity));
 
     /// <summary>Whether a member that was ready has left, and has handed all its items to this one.</summary>
-    public bool HasHandover => _signs.ContainsValue(LeaverSign.HasHandedOver);
+    public bool HasHandover => _leavers.ContainsValue(LeaverProgress.HasHandedOver);
 
     /// <summary>Whether this member has exactly the items that a ready member had when it answered.</summary>
     public bool HasItemsOfReady => _ready.Values.Any(one => one.Digest == member.Snapshot.Data.Digest);
 
     /// <summary>Whether a member has crashed with items, or has not finished handing them over.</summary>
     public bool HasLostItems =>
-        _signs.ContainsValue(LeaverSign.IsHandingOver)
+        _leavers.ContainsValue(LeaverProgress.IsHandingOver)
         || _ready.Any(one => one.Value.Digest > 0 && StandingOf(one.Key) == Standing.Silent);
 
     public bool IsActive(NodeIdentity other) => StandingOf(other) == Standing.Active;
@@ -106,11 +106,11 @@ internal sealed class StateSources(
     public void NoteDown(NodeIdentity other) => _gone[other] = clock.Now;
 
     /// <summary>Records how far a leaver's handover is. The state never goes back, because requests can overtake each other.</summary>
-    public void NoteSign(NodeIdentity leaver, LeaverSign sign)
+    public void OnLeaverProgress(NodeIdentity leaver, LeaverProgress progress)
     {
-        if (RecentLeaves.HasLeft(member, leaver) && sign > _signs.GetValueOrDefault(leaver))
+        if (RecentLeaves.HasLeft(member, leaver) && progress > _leavers.GetValueOrDefault(leaver))
         {
-            _signs[leaver] = sign;
+            _leavers[leaver] = progress;
             _gone.TryAdd(leaver, clock.Now);
         }
     }
@@ -187,9 +187,9 @@ internal sealed class StateSources(
             return !wasReady && StandingOf(other) == Standing.Silent && !IsFetching(other);
         }
 
-        // Gossip can bring a leave before the leaver's LeaverSign arrives, and a member of an earlier release sends no LeaverSign.
-        return _signs.TryGetValue(other, out var sign)
-            ? sign == LeaverSign.IsHandingOver
+        // Gossip can bring a leave before the leaver's LeaverProgress arrives, and a member of an earlier release sends no LeaverProgress.
+        return _leavers.TryGetValue(other, out var progress)
+            ? progress == LeaverProgress.IsHandingOver
             : _ready.ContainsKey(other)
                 && (missing.HasValues || clock.GetElapsedTime(_gone[other]) < member.Options.Config.ProbeRtt);
     }

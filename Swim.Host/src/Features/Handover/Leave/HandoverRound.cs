@@ -110,10 +110,14 @@ internal abstract class HandoverRound
     }
 
     /// <summary>Returns whether the sender of this reply can accept the data in this round.</summary>
-    protected abstract bool IsAble(HandoverReply reply);
+    protected abstract bool CanBeSuccessor(HandoverReply reply);
 
     /// <summary>Adds to a transfer what the successor may lack.</summary>
-    protected abstract void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor);
+    protected abstract void FillTransfer(
+        Transfer transfer,
+        SharedData<NodeIdentity> data,
+        HandoverReply successor
+    );
 
     /// <summary>Advances the search while no transfer advances, and returns the next state.</summary>
     protected abstract RoundState ContinueSearch();
@@ -139,11 +143,13 @@ internal abstract class HandoverRound
 
         var able = Search
             .Found.Where(reply =>
-                IsAble(reply) && !_attempts.Exists(one => one.Requests.Peer == reply.Sender)
+                CanBeSuccessor(reply) && !_attempts.Exists(one => one.Requests.Peer == reply.Sender)
             )
-            .OrderByDescending(reply => Data.Suits(reply.Sender))
+            .OrderByDescending(reply => Data.MayReceiveAll(reply.Sender))
             .ToList();
-        var best = able.Find(reply => reply.Role != HandoverRole.Fetching && Data.Suits(reply.Sender));
+        var best = able.Find(reply =>
+            reply.Role != HandoverRole.Fetching && Data.MayReceiveAll(reply.Sender)
+        );
 
         if ((best ?? (Search.HasSettled ? able.FirstOrDefault() : null)) is not { } successor)
         {
@@ -151,7 +157,7 @@ internal abstract class HandoverRound
         }
 
         var attempt = new Attempt(Departure.CreateTransfer(successor.Sender), Member.Snapshot.Data);
-        Load(attempt.Requests, attempt.Data, successor);
+        FillTransfer(attempt.Requests, attempt.Data, successor);
         attempt.HeardAt = Departure.Clock.Now;
         _attempts.Add(attempt);
         Departure.NoteProgress();
@@ -168,10 +174,10 @@ internal abstract class HandoverRound
                 return state;
             }
 
-            if (Departure.Clock.HasReached(attempt.DoubtAt))
+            if (Departure.Clock.HasReached(attempt.RecheckAt))
             {
-                attempt.DoubtAt = Departure.Clock.After(Times.Stall);
-                Search.Doubt(attempt.Requests.Peer);
+                attempt.RecheckAt = Departure.Clock.After(Times.Stall);
+                Search.TreatAsSilent(attempt.Requests.Peer);
             }
         }
 
@@ -208,6 +214,6 @@ internal abstract class HandoverRound
     {
         public HandoverTime HeardAt { get; set; }
 
-        public HandoverTime DoubtAt { get; set; }
+        public HandoverTime RecheckAt { get; set; }
     }
 }

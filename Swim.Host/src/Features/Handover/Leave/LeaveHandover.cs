@@ -89,7 +89,7 @@ internal sealed class LeaveHandover(
     }
 
     /// <summary>Announces the leave now, if a round still delays it.</summary>
-    public void Hurry()
+    public void AnnounceNow()
     {
         if (_round is RoundBeforeLeave)
         {
@@ -98,7 +98,7 @@ internal sealed class LeaveHandover(
     }
 
     /// <summary>Announces the leave now, unless that would end a transfer that no member could accept after the leave.</summary>
-    public void HurryUnlessNeeded()
+    public void AnnounceUnlessNeeded()
     {
         if (_round is RoundBeforeLeave { IsNeeded: false })
         {
@@ -311,7 +311,7 @@ internal sealed class LeaveHandover(
         if (_departure is { Data.Any: true } departure)
         {
             departure.NoteProgress();
-            BeginRound(departure, isFirst: _isRetrying && departure.Data.IsAll);
+            BeginRound(departure, isFirst: _isRetrying && departure.Data.IsNothingConfirmed);
         }
         else
         {

@@ -29,7 +29,7 @@ internal sealed class LeaveRound : HandoverRound
     protected override bool IsOutOfTime => HasStalled;
 
     /// <summary>Whether a joining member would wait for this round: it waits for a ready member's first handover, but not for later writes.</summary>
-    private bool IsAwaited => Departure.WasReady && Data.IsAll && Data.Any;
+    private bool IsAwaited => Departure.WasReady && Data.IsNothingConfirmed && Data.Any;
 
     /// <summary>Whether the search has ended. A member without data hands over only its leave, so it does not wait for every silent member.</summary>
     private bool IsSearchOver =>
@@ -66,7 +66,9 @@ internal sealed class LeaveRound : HandoverRound
             - HandoverRequest.Status.Body.Length
             - instance.SizeOf(instance.OwnRecord);
         var fitting = _records.TakeWhile(record => (room -= instance.SizeOf(record)) >= 0);
-        var question = HandoverRequest.StatusWith(IsAwaited ? LeaverSign.IsHandingOver : LeaverSign.None);
+        var question = HandoverRequest.StatusWith(
+            IsAwaited ? LeaverProgress.IsHandingOver : LeaverProgress.None
+        );
         return question with { Records = [.. fitting, instance.OwnRecord] };
     }
 
@@ -78,16 +80,20 @@ internal sealed class LeaveRound : HandoverRound
 
     public void NoteRefusal(NodeIdentity other) => Departure.Refusals.Note(other, Search);
 
-    protected override bool IsAble(HandoverReply reply) => reply is not EarlierReply;
+    protected override bool CanBeSuccessor(HandoverReply reply) => reply is not EarlierReply;
 
-    protected override void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor)
+    protected override void FillTransfer(
+        Transfer transfer,
+        SharedData<NodeIdentity> data,
+        HandoverReply successor
+    )
     {
         transfer.AddRecords(_records, asked: QuestionFor(successor.Sender), _leaves.PeriodsLeft);
-        Data.Load(transfer, data, successor);
+        Data.AddTo(transfer, data, successor);
 
         if (IsAwaited && successor.Role == HandoverRole.Fetching)
         {
-            transfer.AddLast(HandoverRequest.StatusWith(LeaverSign.HasHandedOver));
+            transfer.AddLast(HandoverRequest.StatusWith(LeaverProgress.HasHandedOver));
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class SuccessorSearch(
     private const int MaxWindow = 128;
 
     // Limits the backoff between two questions, in multiples of Grace, so that a short outage does not use up the time of a stop.
-    private const int MaxBackoff = 10;
+    private const int MaxBackoffFactor = 10;
 
     // How long to wait for an answer before asking again or settling. A running member answers sooner within a local network.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(20);
@@ -105,7 +105,8 @@ internal sealed class SuccessorSearch(
     public Candidate? CandidateOf(NodeIdentity other) => _asked.GetValueOrDefault(other);
 
     /// <summary>Treats a member as silent again, because it has stopped confirming.</summary>
-    public void Doubt(NodeIdentity other) => _asked[other] = new Candidate(other, sender.DrawNumber());
+    public void TreatAsSilent(NodeIdentity other) =>
+        _asked[other] = new Candidate(other, sender.DrawNumber());
 
     private static bool IsSeed(NodeIdentity other) => other == NodeIdentity.Unknown(other.EndPoint);
 
@@ -148,7 +149,7 @@ internal sealed class SuccessorSearch(
         }
 
         candidate.Sends++;
-        candidate.DueAt = clock.After(Math.Min(candidate.Sends * candidate.Sends, MaxBackoff) * Grace);
+        candidate.DueAt = clock.After(Math.Min(candidate.Sends * candidate.Sends, MaxBackoffFactor) * Grace);
     }
 
     /// <summary>A member that was asked, with the number of its question.</summary>

@@ -24,7 +24,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     private SharedData<NodeIdentity>? _offered;
 
     /// <summary>Whether no member has confirmed anything yet.</summary>
-    public bool IsAll => _confirmed is null;
+    public bool IsNothingConfirmed => _confirmed is null;
 
     public bool Any => ItemsOf(member.Snapshot.Data).Any() || BroadcastsOf(member.Snapshot.Data).Any();
 
@@ -50,14 +50,14 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     }
 
     /// <summary>Returns whether a member may receive all the data. The application's handler can exclude a member from custom broadcasts.</summary>
-    public bool Suits(NodeIdentity other) =>
+    public bool MayReceiveAll(NodeIdentity other) =>
         !BroadcastsOf(member.Snapshot.Data).Any() || member.Instance.AcceptsBroadcasts(other);
 
     /// <summary>Adds to a transfer what its receiver may lack of a snapshot.</summary>
     /// <param name="status">The receiver's reply to the search.</param>
-    public void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply status)
+    public void AddTo(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply status)
     {
-        LoadBroadcasts(transfer, data);
+        AddBroadcastsTo(transfer, data);
 
         if (_confirmed is not null)
         {
@@ -77,7 +77,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
             _placed.UnionWith(ItemsOf(data).Except(items, _placed.Comparer));
 
             // Equal checksums do not show that the receiver has the content of an event.
-            var wanted = LoadNewest(
+            var wanted = AddNewestTo(
                 transfer,
                 data,
                 items.Union(_confirmed is null ? data.SpreadingEvents : [])
@@ -91,9 +91,9 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     }
 
     /// <summary>Adds all unconfirmed data to a transfer, for a receiver that cannot compare its items.</summary>
-    public void LoadAll(Transfer transfer, SharedData<NodeIdentity> data)
+    public void AddAllTo(Transfer transfer, SharedData<NodeIdentity> data)
     {
-        LoadBroadcasts(transfer, data);
+        AddBroadcastsTo(transfer, data);
         transfer.AddItems(ItemsOf(data), NoteAnswer);
     }
 
@@ -148,7 +148,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
 
     // R16.12: adds the newest items whole and the other items as notices, because the successor has most items even of a range that differs. Returns a list,
     // which the replies fill with the items whose contents the successor wants.
-    private List<SharedItem<NodeIdentity>> LoadNewest(
+    private List<SharedItem<NodeIdentity>> AddNewestTo(
         Transfer transfer,
         SharedData<NodeIdentity> data,
         IEnumerable<SharedItem<NodeIdentity>> items
@@ -177,9 +177,9 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         _dropped.UnionWith(lacking);
     }
 
-    private void LoadBroadcasts(Transfer transfer, SharedData<NodeIdentity> data)
+    private void AddBroadcastsTo(Transfer transfer, SharedData<NodeIdentity> data)
     {
-        if (Suits(transfer.Peer))
+        if (MayReceiveAll(transfer.Peer))
         {
             transfer.AddBroadcasts(BroadcastsOf(data));
         }

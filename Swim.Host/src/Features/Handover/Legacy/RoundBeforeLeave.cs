@@ -10,7 +10,7 @@ internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
     private readonly HandoverTime _beganAt = departure.Clock.Now;
 
     /// <summary>Whether a transfer is under way that no member could accept after the leave.</summary>
-    public bool IsNeeded => HasSuccessor && !HasStalled && Search.Found.All(IsAble);
+    public bool IsNeeded => HasSuccessor && !HasStalled && Search.Found.All(CanBeSuccessor);
 
     protected override bool IsOutOfTime => IsLate && !IsNeeded;
 
@@ -20,10 +20,13 @@ internal sealed class RoundBeforeLeave(HostedMember member, Departure departure)
 
     public override HandoverRequest QuestionFor(NodeIdentity other) => HandoverRequest.Status;
 
-    protected override bool IsAble(HandoverReply reply) => reply is EarlierReply;
+    protected override bool CanBeSuccessor(HandoverReply reply) => reply is EarlierReply;
 
-    protected override void Load(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor) =>
-        Data.LoadAll(transfer, data);
+    protected override void FillTransfer(
+        Transfer transfer,
+        SharedData<NodeIdentity> data,
+        HandoverReply successor
+    ) => Data.AddAllTo(transfer, data);
 
     protected override RoundState ContinueSearch()
     {

@@ -32,11 +32,11 @@ internal sealed class HandoverAnswers(
             request is
             {
                 Kind: HandoverKind.Status,
-                Body.Span: [> 0 and <= (byte)LeaverSign.HasHandedOver and var sign, ..]
+                Body.Span: [> 0 and <= (byte)LeaverProgress.HasHandedOver and var progress, ..]
             }
         )
         {
-            joining.NoteSign(packet.Header.Source, (LeaverSign)sign);
+            joining.OnLeaverProgress(packet.Header.Source, (LeaverProgress)progress);
         }
 
         if (!member.IsDefunct)

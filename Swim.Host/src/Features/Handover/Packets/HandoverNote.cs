@@ -37,7 +37,7 @@ internal enum HandoverRole : byte
 }
 
 /// <summary>R17.7: the progress that a leaver which was ready reports in a status request, so that a joining member knows how long to wait.</summary>
-internal enum LeaverSign : byte
+internal enum LeaverProgress : byte
 {
     None,
 
@@ -98,7 +98,7 @@ internal sealed record HandoverNote(
     }
 }
 
-/// <summary>The body of a note of the kind <see cref="HandoverKind.Status"/>. A request has a <see cref="LeaverSign"/>, and zeros that make room for the reply.</summary>
+/// <summary>The body of a note of the kind <see cref="HandoverKind.Status"/>. A request has a <see cref="LeaverProgress"/>, and zeros that make room for the reply.</summary>
 internal readonly record struct HandoverStatus(ulong Digest, TimeSpan ReadyFor)
 {
     public static HandoverStatus Read(ReadOnlyMemory<byte> body)

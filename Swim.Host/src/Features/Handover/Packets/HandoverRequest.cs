@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>One packet of a handover, which the receiver confirms. Repeating a request does no harm.</summary>
 internal sealed record HandoverRequest(HandoverKind Kind, ReadOnlyMemory<byte> Body = default)
 {
-    public static HandoverRequest Status { get; } = StatusWith(LeaverSign.None);
+    public static HandoverRequest Status { get; } = StatusWith(LeaverProgress.None);
 
     /// <summary>Whether the request is sent over a stream even if it fits into a datagram.</summary>
     public bool NeedsStream { get; init; } = Kind is HandoverKind.Collect or HandoverKind.News;
@@ -18,10 +18,10 @@ internal sealed record HandoverRequest(HandoverKind Kind, ReadOnlyMemory<byte> B
     /// <summary>Is called with the body of the reply, unless the reply's sender has left.</summary>
     public Action<ReadOnlyMemory<byte>>? Replied { get; init; }
 
-    public static HandoverRequest StatusWith(LeaverSign sign)
+    public static HandoverRequest StatusWith(LeaverProgress progress)
     {
         var body = default(HandoverStatus).Write();
-        body[0] = (byte)sign;
+        body[0] = (byte)progress;
         return new(HandoverKind.Status, body);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class Transfer(
     private const int MaxDatagrams = 32;
 
     // Limits the backoff between the copies of a datagram, in multiples of DatagramTimeout, so that a short outage does not use up the time of a stop.
-    private const int MaxBackoff = 4;
+    private const int MaxBackoffFactor = 4;
 
     private static readonly TimeSpan DatagramTimeout = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StreamTimeout = TimeSpan.FromMilliseconds(250);
@@ -298,7 +298,7 @@ internal sealed class Transfer(
 
         if (sender.Send(peer, pending.Number, pending.Request) == PacketChannel.Datagram)
         {
-            pending.DueAt = clock.After(Math.Min(pending.Sends, MaxBackoff) * DatagramTimeout);
+            pending.DueAt = clock.After(Math.Min(pending.Sends, MaxBackoffFactor) * DatagramTimeout);
             return;
         }
 

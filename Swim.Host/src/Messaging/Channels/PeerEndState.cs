@@ -9,7 +9,7 @@ namespace Swim.Host;
 /// <item>An open connection clears all evidence except <see cref="HasStopped"/>, which is final.</item>
 /// </list>
 /// </summary>
-internal sealed class EndSigns(NodeIdentity process)
+internal sealed class PeerEndState(NodeIdentity process)
 {
     private Closure? _checkedAfterLeaving;
 

@@ -1,11 +1,11 @@
 namespace Swim.Host.Tests.Messaging;
 
 /// <summary>R20.11: the transitions and invariants of the signs of an end, without a messenger.</summary>
-public sealed class EndSignsTests
+public sealed class PeerEndStateTests
 {
     private static readonly NodeIdentity Other = new(new(IPAddress.Loopback, 7946), 1);
 
-    private readonly EndSigns _signs = new(Other);
+    private readonly PeerEndState _signs = new(Other);
 
     [Theory]
     [InlineData("Closed", false)]
