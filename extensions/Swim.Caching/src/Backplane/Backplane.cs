@@ -4,12 +4,12 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// What a cache uses to stay in step with those of the other instances (R21). Any thread may call it. A read and a removal do not take the lock of
-/// the <see cref="CacheKeeper"/>, which has the logic.
+/// Keeps a cache consistent with the caches of the other instances, by exchanging removals of keys and tags (R21). Any thread may call it. The
+/// <see cref="CacheKeeper"/> has the logic, but reads and removals normally avoid its lock. "The memory" is the cache's in-process level.
 /// </summary>
 internal sealed class Backplane
 {
-    /// <summary>The category of the log. Settings of users name it, so it stays.</summary>
+    /// <summary>The log category. It keeps the name of a former class, because users' log settings refer to it.</summary>
     public const string LogCategory = "Swim.Caching.BackplaneService";
 
     private readonly CacheKeeper _keeper;
@@ -18,9 +18,9 @@ internal sealed class Backplane
     private volatile bool _hasNestedLoads;
 
     /// <param name="member">The member, which need not have started. Until it has joined, the removals wait in its messenger.</param>
-    /// <param name="topic">The name of its messages and events, and the tag of the members that have this cache.</param>
-    /// <param name="options">Its options.</param>
-    /// <param name="logger">Its log.</param>
+    /// <param name="topic">The name of the cache's messages and events, and the tag of the members that have this cache.</param>
+    /// <param name="options">The options of the cache.</param>
+    /// <param name="logger">The logger of the cache.</param>
     public Backplane(IMemberContext member, string topic, ClusterCacheOptions options, ILogger logger)
     {
         Topic = topic;
@@ -58,7 +58,7 @@ internal sealed class Backplane
     /// <summary>Runs work of a cache's adapter on the thread pool. The adapters cannot use <see cref="Pool"/>, which is internal to the host.</summary>
     public static void RunInBackground(Func<Task> work) => _ = Pool.Run(work);
 
-    /// <summary>Gives it its cache, before the host starts.</summary>
+    /// <summary>Connects the local cache to this backplane, before the host starts.</summary>
     public TCache Attach<TCache>(TCache cache)
         where TCache : ILocalCache
     {
@@ -67,7 +67,7 @@ internal sealed class Backplane
         return cache;
     }
 
-    /// <summary>The host starts.</summary>
+    /// <summary>Starts the cache and its keeper. Is called when the host starts.</summary>
     public void Start()
     {
         _keeper.Memory.Cache.Start();
@@ -75,7 +75,9 @@ internal sealed class Backplane
         scope.Extension.Start();
     }
 
-    /// <summary>R21.2: must be called before each use of a key of the memory.</summary>
+    /// <summary>
+    /// R21.2: drops the key, or the whole memory, if it has expired because removals are unconfirmed. Must be called before each use of a key.
+    /// </summary>
     /// <param name="key">The key; null for a memory that can only be cleared.</param>
     /// <returns>The time of day of the check, in ticks.</returns>
     public long ExpireIfDue(string? key)
@@ -90,16 +92,16 @@ internal sealed class Backplane
         return timeOfDay;
     }
 
-    /// <summary>The caller's flow loads a value from now on, until the scope ends.</summary>
+    /// <summary>Marks the caller's async flow as loading a value, until the returned scope ends.</summary>
     public LoadScope BeginLoad() => _load.Value = new LoadScope(_load.Value);
 
     /// <summary>
-    /// Sends removals that this instance has applied. It completes at once, unless many removals wait for room, or the options ask to wait
-    /// for all instances.
+    /// Sends removals that this instance has applied. The task completes at once, unless many removals wait for room in the send queue, or the options ask to
+    /// wait for all instances.
     /// </summary>
     /// <param name="removals">The removals.</param>
     /// <param name="cancellationToken">Ends the wait. The removals are sent in any case.</param>
-    /// <returns>False if it has waited for an instance that did not confirm them.</returns>
+    /// <returns>False if the call has waited for an instance that did not confirm the removals.</returns>
     public ValueTask<bool> SendAsync(ReadOnlySpan<Removal> removals, CancellationToken cancellationToken)
     {
         var room = Send(removals);
@@ -126,8 +128,8 @@ internal sealed class Backplane
     }
 
     /// <summary>
-    /// A value that is loaded from another entry is as old as that one, but would count as new. So keys cannot expire by themselves in a cache
-    /// whose loads read it.
+    /// Expires the key, or the whole memory, if that is due. Once a load has read the same cache, only the whole memory expires, because a value that is
+    /// computed from another entry is as old as that entry, but would count as new.
     /// </summary>
     private void ExpireInDoubt(string? key, long timeOfDay)
     {

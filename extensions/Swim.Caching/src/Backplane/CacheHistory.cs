@@ -3,21 +3,21 @@ using System.Text.Json.Serialization;
 namespace Swim.Caching;
 
 /// <summary>One clearing of the whole memory at an instance.</summary>
-/// <param name="At">When it happened.</param>
+/// <param name="At">When the memory was cleared.</param>
 /// <param name="Reason">The word for its <see cref="ClearReason"/>.</param>
 /// <param name="Why">The reason as a clause, as in the log.</param>
 internal sealed record Clearing(DateTimeOffset At, string Reason, string Why);
 
-/// <summary>What one instance reports of one cache. It never has a key or a tag, because any reader of a dashboard sees it.</summary>
+/// <summary>What one instance reports of one cache. A report has no keys or tags, because any reader of a dashboard sees it.</summary>
 /// <param name="Topic">The topic of the cache.</param>
 /// <param name="IsTrusted">Whether all removals are known to arrive.</param>
-/// <param name="Doubt">Why they are not, once that has lasted for longer than <see cref="ClusterCacheOptions.MaxStaleTime"/>.</param>
-/// <param name="Sent">The removals that it has made.</param>
-/// <param name="Applied">The removals of other instances that it has applied.</param>
+/// <param name="Doubt">Why removals may not arrive, once that has lasted for longer than <see cref="ClusterCacheOptions.MaxStaleTime"/>.</param>
+/// <param name="Sent">The number of removals that the instance has made.</param>
+/// <param name="Applied">The number of other instances' removals that the instance has applied.</param>
 /// <param name="MedianDelay">The median of the seconds that the latest batches took to arrive; null before the first.</param>
 /// <param name="MaxDelay">The longest of these delays.</param>
 /// <param name="Clearings">How often its memory was cleared.</param>
-/// <param name="RecentClearings">The latest of these, the latest last.</param>
+/// <param name="RecentClearings">The latest clearings, the oldest first.</param>
 /// <param name="AsksForRemoval">Whether the doubt names processes that an operator has to remove; null in the report of an earlier release.</param>
 internal sealed record CacheReport(
     string Topic,
@@ -56,7 +56,7 @@ internal sealed class CacheHistory
     /// <summary>Counts removals of this instance. Unlike the other methods, it needs no lock.</summary>
     public void Sent(int count) => Interlocked.Add(ref _sent, count);
 
-    /// <summary>A batch has been applied. Its delay is measured between two clocks, so it includes their difference.</summary>
+    /// <summary>Records the delay of an applied batch. The delay is measured between two machines' clocks, so it includes their difference.</summary>
     public void Arrived(long sentAtTicks, DateTimeOffset now) =>
         Keep(_delays, Math.Max(0, (double)now.UtcTicks - sentAtTicks) / TimeSpan.TicksPerSecond, MaxDelays);
 

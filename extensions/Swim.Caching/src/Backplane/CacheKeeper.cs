@@ -4,8 +4,8 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// Keeps one cache in step with those of the other instances (R21). It applies their removals and the marks of their loss, decides whether the
-/// memory can be trusted, and sees that the last removals of this instance arrive.
+/// Keeps one cache consistent with those of the other instances (R21). It applies their removals and the marks (notices of lost messages), decides whether
+/// the memory (the in-process level) can be trusted to hold no removed value, and sees that this instance's last removals arrive.
 /// <para>
 /// <b>Removals.</b> <see cref="RemovalSender"/> publishes those of this instance, and <see cref="RemovalReceiver"/> applies those of the others
 /// to the <see cref="TrustedMemory"/>. <see cref="EventTransport"/> does both for instances without direct messages. <see cref="CatchUp"/>
@@ -13,9 +13,9 @@ namespace Swim.Caching;
 /// <see cref="InstanceWaits"/> has the callers that wait until the others have applied a removal.
 /// </para>
 /// <para>
-/// <b>Trust.</b> <see cref="Caching.Trust"/> has the time up to which all removals are confirmed. <see cref="Absences"/> has the instances that
-/// may still remove entries unheard, and <see cref="WitnessCover"/> has what the witness shows of them. <see cref="Step"/> combines these, and
-/// plans the next step within half a second. <see cref="TrustReport"/> reports the result.
+/// <b>Trust.</b> <see cref="Caching.Trust"/> has the time up to which all removals are confirmed. <see cref="Absences"/> has the instances whose removals no
+/// longer arrive, and <see cref="WitnessCover"/> has what the witness shows of them. <see cref="Step"/> combines these, and plans the next step within half a
+/// second. <see cref="TrustReport"/> reports the result.
 /// </para>
 /// <para>
 /// <b>State.</b> This class owns the time of the next step, whether this instance is the sole survivor, the reason for the next recovery, and
@@ -30,8 +30,8 @@ namespace Swim.Caching;
 /// <para><b>Invariants.</b></para>
 /// <list type="bullet">
 /// <item>The confirmed time never goes back. Entries expire by themselves unless that time or a clearing follows within MaxStaleTime (R21.2).</item>
-/// <item>A step takes no confirmation of the others before the sender is ready, after the member has left, during a catch-up, while events are
-/// in doubt, or during an absence that the witness does not cover (R21.3, R24.4).</item>
+/// <item>A step accepts no confirmation of the others before the sender is ready, after the member has left, during a catch-up, while events may have been
+/// missed, or during an absence that the witness does not cover (R21.3, R24.4).</item>
 /// <item>While a catch-up is due, a confirmation of the others counts only once that catch-up has succeeded (R21.4).</item>
 /// </list>
 /// </summary>
@@ -52,7 +52,7 @@ internal sealed class CacheKeeper : Extension
     private long _stepAt = MemberClock.Never;
     private string _lastReturn = "";
 
-    // Whether this instance is alone because it has taken the others for gone. Their silence is then no reason for doubt any more.
+    // Whether this instance is alone because it believes that all others have ended. Their silence is then no reason to distrust the memory.
     private bool _isSoleSurvivor;
     private bool _mayWarnOfLoss;
     private bool _isStopped;
@@ -87,14 +87,14 @@ internal sealed class CacheKeeper : Extension
     public RemovalSender Sender { get; }
 
     /// <summary>
-    /// A member that leaves learns of no further instances. So a tool that has just started first waits until it knows them, and they know
-    /// it. Otherwise its removals would be lost, or the others would have to fear that.
+    /// Whether the shutdown must wait for removals. A member that has left learns of no further instances, so a short-lived tool first waits until it and the
+    /// instances know each other. Otherwise its removals would be lost, or the others would have to assume a loss.
     /// </summary>
     public override bool HasUnfinishedWork =>
         View.Phase != MemberPhase.Left
         && (IsAwaitingOthers || _events.HasUnpublished || !_confirmedAtExit.IsCompleted);
 
-    /// <summary>At an exit it first joins, and then waits for the answers.</summary>
+    /// <summary>Unlimited at a process exit, because the member first joins, and then waits for the confirmations.</summary>
     public override TimeSpan? FinishTime => _ending == Ending.Exit ? Timeout.InfiniteTimeSpan : null;
 
     private bool IsAwaitingOthers =>
@@ -105,12 +105,12 @@ internal sealed class CacheKeeper : Extension
 
     private bool MayBeCutOff => View.Reach.HasFlag(Reach.MayBeCutOff) && !_isSoleSurvivor;
 
-    /// <summary>An absence for which the witness vouches does not count.</summary>
+    /// <summary>Whether an instance is absent, unless the witness shows that the absent instances have removed nothing.</summary>
     private bool IsAnyAbsent => !_absences.IsEmpty && _cover.QuietUntil is null;
 
     private bool MayMissInstances => IsAnyAbsent || (MayBeCutOff && _cover.QuietUntil is null);
 
-    /// <summary>The host starts.</summary>
+    /// <summary>Starts the metrics and the sender. Is called when the host starts.</summary>
     public void Start()
     {
         _mayWarnOfLoss = true;
@@ -118,7 +118,7 @@ internal sealed class CacheKeeper : Extension
         Sender.Start();
     }
 
-    /// <summary>R21.2: drops a key if its time has come, or the whole memory if the key is null.</summary>
+    /// <summary>R21.2: drops a key if it has expired. A null key stands for the whole memory.</summary>
     public void ExpireIfDue(string? key)
     {
         PublishTrust();
@@ -203,7 +203,7 @@ internal sealed class CacheKeeper : Extension
         }
     }
 
-    /// <summary>After it has left, a member no longer shows that it never joined. Without channels it also needs the tags of the others.</summary>
+    /// <summary>Warns if the member has not joined or, without channels, lacks the others' tags. After the member has left, that no longer shows.</summary>
     public override void RanOutOfTime()
     {
         if (Sender.HasSent && (View.IsSeeking || !(_instances.HasChannels || Sender.IsReady)))
@@ -239,7 +239,7 @@ internal sealed class CacheKeeper : Extension
         return true;
     }
 
-    /// <summary>Takes what the other instances have confirmed.</summary>
+    /// <summary>The periodic step: reviews the absences, advances the confirmed time, and reports whether the memory is trusted.</summary>
     private void Step()
     {
         var snapshot = _instances.Snapshot;

@@ -10,7 +10,7 @@ internal enum CacheMessageKind : byte
     /// <summary>A batch of the sender's removals.</summary>
     Removals = 1,
 
-    /// <summary>A batch of another instance, which the receiver does not hear itself (R21.4).</summary>
+    /// <summary>A batch of another instance, whose removals do not reach the receiver directly (R21.4).</summary>
     Forwarded = 2,
 
     /// <summary>A call that is answered when all earlier removals of the caller are applied (R21.5).</summary>
@@ -24,7 +24,7 @@ internal enum CacheMessageKind : byte
 }
 
 /// <summary>Asks an instance for the removals that the caller may not have received.</summary>
-/// <param name="Age">How far back they are needed.</param>
+/// <param name="Age">How far back the removals are needed.</param>
 /// <param name="Heard">The instances whose removals the caller has, and so does not need.</param>
 internal sealed record CatchUpRequest(TimeSpan Age, IReadOnlySet<string> Heard)
 {
@@ -43,16 +43,17 @@ internal static class CacheMessages
     // The kind, and the time of sending.
     private const int HeaderSize = 1 + sizeof(long);
 
+    // Limits the instances in a reply to WhoIsAbsent.
     private const int MaxAbsent = 1024;
 
-    // Further names count as not heard, which only makes the answer longer.
+    // Limits the instances that are read from a catch-up request. The removals of further instances are sent, which only makes the answer longer.
     private const int MaxHeard = 65_536;
 
     public static byte[] Confirm { get; } = [(byte)CacheMessageKind.Confirm];
 
     public static byte[] WhoIsAbsent { get; } = [(byte)CacheMessageKind.WhoIsAbsent];
 
-    /// <summary>Writes the first removals as one batch, and takes them from the span.</summary>
+    /// <summary>Writes the first removals as one batch, and advances the span past them.</summary>
     public static byte[] WriteNextBatch(ref ReadOnlySpan<Removal> removals, DateTimeOffset now)
     {
         var size = HeaderSize;
@@ -143,13 +144,13 @@ internal static class CacheMessages
             : null;
     }
 
-    /// <summary>The reply to <see cref="WhoIsAbsent"/>: each absent instance, and for how long it has been.</summary>
+    /// <summary>Writes the reply to <see cref="WhoIsAbsent"/>, which has each absent instance and the duration of its absence.</summary>
     public static byte[] WriteAbsent(IEnumerable<(NodeIdentity Instance, TimeSpan Age)> absent) =>
         Encoding.UTF8.GetBytes(
             string.Join('\n', absent.Take(MaxAbsent).Select(one => $"{one.Instance} {one.Age.Ticks}"))
         );
 
-    /// <summary>Leaves out the lines that are malformed.</summary>
+    /// <summary>Reads the reply to <see cref="WhoIsAbsent"/>, and skips malformed lines.</summary>
     public static List<(NodeIdentity Instance, TimeSpan Age)> ReadAbsent(ReadOnlySpan<byte> reply)
     {
         var absent = new List<(NodeIdentity, TimeSpan)>();

@@ -21,7 +21,7 @@ internal sealed class CacheMetrics(MemberMeter member, string cache)
 
     public void Applied(int count) => _instruments.Applied.Add(count, _tags.All);
 
-    /// <summary>A batch has been applied, which its sender's clock has stamped with this time.</summary>
+    /// <summary>Records the delay of an applied batch, from the timestamp that its sender has given it.</summary>
     public void Arrived(long sentAtTicks, DateTimeOffset now)
     {
         if (_instruments.Delay.Enabled)

@@ -12,10 +12,10 @@ internal enum ClearReason
     /// <summary>The other instances have not confirmed their removals for <see cref="ClusterCacheOptions.MaxStaleTime"/>.</summary>
     Unconfirmed,
 
-    /// <summary>A time has ended in which removals may have been missed.</summary>
+    /// <summary>A period in which removals may have been missed has ended.</summary>
     Recovered,
 
-    /// <summary>A member has asked for it.</summary>
+    /// <summary>A member has asked for a clearing, or has sent a message that cannot be read.</summary>
     Requested,
 }
 
@@ -29,8 +29,8 @@ internal interface ILocalCache
     Task Applied => Task.CompletedTask;
 
     /// <summary>
-    /// Whether <see cref="Expire"/> is all that a key needs if removals may have been missed. It is not with a second level, whose repair and
-    /// whose tags need a clearing (R21.6). Any thread may read it.
+    /// Whether <see cref="Expire"/> suffices for a key whose removal may have been missed. It does not suffice with a second level (a distributed cache),
+    /// whose repair and whose tags need a clearing (R21.6). Any thread may read this property.
     /// </summary>
     bool ExpiresByKey => false;
 
@@ -46,6 +46,6 @@ internal interface ILocalCache
     /// <summary>Removes all entries from the memory. Returns false if it is known that there were none.</summary>
     bool Clear(ClearReason reason);
 
-    /// <summary>Tells the cache that all removals that were made longer ago than this have been applied.</summary>
+    /// <summary>Tells the cache that all removals older than <paramref name="age"/> have been applied.</summary>
     void Confirmed(TimeSpan age) { }
 }

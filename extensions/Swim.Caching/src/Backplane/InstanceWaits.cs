@@ -3,7 +3,7 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>R21.5: waits until all other instances have applied the removals that this one has sent, or can no longer serve old values.</summary>
+/// <summary>R21.5: waits until all other instances have applied the removals that this instance has sent, or can no longer serve old values.</summary>
 internal sealed class InstanceWaits(
     IExtensionEffects effects,
     CacheInstances instances,
@@ -12,7 +12,7 @@ internal sealed class InstanceWaits(
     ILogger logger
 )
 {
-    // The messenger refuses calls beyond twice this number, and their waits would last for MaxStaleTime.
+    // No new calls begin while this many are open. The messenger refuses calls beyond twice this number, whose waits would last for MaxStaleTime.
     private const int MaxCalls = 2048;
 
     private readonly ProcessEnds _ends = ProcessEnds.Of(effects.Member);
@@ -21,12 +21,12 @@ internal sealed class InstanceWaits(
     // The waits that have made no calls yet. They all share the next calls, which follow all their removals.
     private readonly HashSet<InstanceWait> _unasked = [];
 
-    // When each instance was lost that may still be running. It may only be paused, and trusts its memory for MaxStaleTime.
+    // When each instance that may still be running stopped answering. Such an instance may only be paused, and trusts its memory for MaxStaleTime.
     private readonly Dictionary<NodeIdentity, long> _lostAt = [];
     private long _quietUntil;
     private int _calls;
 
-    // A forward jump of the time of day need not be a sleep, so it must not shorten a wait for the clocks of others.
+    // The monotonic time, because a forward jump of the time of day must not shorten a wait for the expiry of another instance's memory.
     private long Now => effects.Now.Ticks;
 
     public Task<bool> BeginAsync()
@@ -39,7 +39,7 @@ internal sealed class InstanceWaits(
         return wait.Ended.Task;
     }
 
-    /// <summary>An instance no longer answers, and has not left.</summary>
+    /// <summary>Records that an instance no longer answers, and has not left.</summary>
     public void Lost(NodeIdentity instance) => _lostAt[instance] = Now;
 
     public void CheckAll()
@@ -84,7 +84,7 @@ internal sealed class InstanceWaits(
 
     private void Ask(List<InstanceWait> waits)
     {
-        // The call to this instance itself follows any mark in its queue, for an instance that is no longer among the others.
+        // This instance also calls itself, so that the wait first sees any queued mark about an instance that is no longer among the others.
         var others = instances.HasChannels
             ? [.. instances.Others, instances.Snapshot.Identity]
             : instances.Others;

@@ -6,7 +6,7 @@ internal sealed class LoadScope
     private readonly LoadScope? _outer;
     private volatile bool _hasEnded;
 
-    /// <param name="current">The last scope of this flow. Those that have ended are left out, so that the chain does not grow.</param>
+    /// <param name="current">The last scope of this async flow. Ended scopes are left out, so that the chain does not grow.</param>
     public LoadScope(LoadScope? current) => _outer = Innermost(current);
 
     /// <summary>The innermost scope around the given one that has not ended; null if there is none.</summary>

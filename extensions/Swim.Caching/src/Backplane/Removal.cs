@@ -9,7 +9,7 @@ internal enum RemovalKind : byte
     /// <summary>The entries that have a tag.</summary>
     Tag = 1,
 
-    /// <summary>Only the local copy of a key, because the second level has held an old value for a moment (R21.6).</summary>
+    /// <summary>Only the in-memory copy of a key, because the second level (the distributed cache) has briefly held an old value (R21.6).</summary>
     Copy = 2,
 
     /// <summary>All entries, because the sender could not send its removals one by one.</summary>
@@ -17,7 +17,7 @@ internal enum RemovalKind : byte
 }
 
 /// <summary>Something that one instance removes from its cache, and that all others must remove from their memory.</summary>
-/// <param name="Kind">What it applies to.</param>
+/// <param name="Kind">What the removal applies to.</param>
 /// <param name="Name">The key or the tag.</param>
 /// <param name="Detail">At most 65,535 bytes that only the cache reads. They are lost when the removal travels as an event.</param>
 internal readonly record struct Removal(RemovalKind Kind, string Name, ReadOnlyMemory<byte> Detail = default)

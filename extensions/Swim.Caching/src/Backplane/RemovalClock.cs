@@ -1,8 +1,8 @@
 namespace Swim.Caching;
 
 /// <summary>
-/// Tells whether a key or a tag was removed while a value was loaded, which may then be the old one. Its time is the number of removals so
-/// far. It remembers the hashes of the last 65,536 different removals at least, and takes a load that began before those for outdated.
+/// Tells whether a key or a tag was removed while a value was loaded, in which case the value may be outdated. The clock's time is the number of removals so
+/// far. The clock remembers the hashes of at least the last 65,536 different removals, and treats any load that began earlier as outdated.
 /// </summary>
 internal sealed class RemovalClock
 {

@@ -2,7 +2,10 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>Takes all that arrives under the topic of a cache: removals, calls, and the marks of loss (R21.1, R21.3).</summary>
+/// <summary>
+/// Handles all that arrives under the topic of a cache: removals, calls, and marks (R21.1, R21.3). A mark says that messages are missing or that their sender
+/// is gone. A farewell is the mark of a sender that has stopped without losing any message.
+/// </summary>
 internal sealed class RemovalReceiver(
     IExtensionEffects effects,
     TrustedMemory memory,
@@ -80,7 +83,7 @@ internal sealed class RemovalReceiver(
 
     private void AnswerCatchUp(SwimMessage call, CatchUpRequest request)
     {
-        // So an instance that starts during a partition does not trust its memory either.
+        // The refusal keeps an instance that starts during a partition from trusting its memory.
         if (absences.Instances.Any(request.Needs))
         {
             call.Fail("An instance cannot be heard, and may still be running.");
@@ -143,14 +146,14 @@ internal sealed class RemovalReceiver(
         }
     }
 
-    /// <summary>The process of an instance may still be running, but its removals no longer arrive.</summary>
+    /// <summary>Handles an instance whose removals no longer arrive, although its process may still be running.</summary>
     private void Lose(NodeIdentity instance, bool seemsEnded)
     {
         var snapshot = effects.View.Snapshot!;
         var standing = snapshot.StandingOf(instance);
         catchUp.Require();
 
-        // That is this process, which has taken a new identity.
+        // The lost identity is an earlier identity of this process.
         if (instance.HasSameAddress(snapshot.Identity))
         {
             return;
@@ -161,7 +164,7 @@ internal sealed class RemovalReceiver(
             waits.Lost(instance);
         }
 
-        // One that is active has only lost its channel, which begins again.
+        // An instance that is still active has only lost its channel, which reconnects.
         if (!absences.IsBack(instance, snapshot))
         {
             absences.Add(instance, standing == Standing.Left, seemsEnded);

@@ -12,10 +12,10 @@ internal sealed class RemovalSender(
     ILogger logger
 )
 {
-    // Callers wait only beyond this, so that one paused instance does not hold up requests, and a bulk removal still loses nothing.
+    // Callers wait only while more bytes than this are queued, so a paused instance does not delay requests, and a bulk removal still loses nothing.
     private const long MaxUnacceptedBytes = 8 * 1024 * 1024;
 
-    // A host may never start, as in an import. Beyond this many removals, one that clears all takes their place.
+    // Limits the removals held before the host starts, which may be never, as in an import. Beyond the limit, one Removal.All replaces them.
     private const int MaxHeld = 100_000;
 
     private readonly TimeProvider _clock = effects.Member.Clock;
@@ -62,7 +62,7 @@ internal sealed class RemovalSender(
         return TryHold(removals) ? null : Publish(removals);
     }
 
-    /// <summary>The host starts, so the removals that were held are sent.</summary>
+    /// <summary>Sends the removals that were held. Is called when the host starts.</summary>
     public void Start()
     {
         if (_held is { } held)
@@ -75,7 +75,7 @@ internal sealed class RemovalSender(
         }
     }
 
-    /// <summary>The member has stopped, so any further removal is lost.</summary>
+    /// <summary>Makes the next removal log a warning, because the member has stopped and any further removal is lost.</summary>
     public void WarnOfNextRemoval() => Volatile.Write(ref _warnsOfNextRemoval, true);
 
     public void ResendIfLost()
@@ -110,7 +110,7 @@ internal sealed class RemovalSender(
         }
     }
 
-    /// <summary>Each batch goes to the messenger at once, which writes all that it has whenever the connection is free.</summary>
+    /// <summary>Hands the removals to the messenger in batches, without delay, because the messenger itself combines what waits for a connection.</summary>
     private Task? Publish(ReadOnlySpan<Removal> removals)
     {
         Task? lastWait = null;

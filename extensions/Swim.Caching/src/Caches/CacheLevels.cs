@@ -8,8 +8,9 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// Microsoft's cache over a memory of its own. It has no way to clear its first level alone, nor to forget what it read of tags, so
-/// a new one takes its place for that. It finds its levels here, and all else in the container.
+/// Microsoft's <c>HybridCache</c> with its first level (a private memory) and its second level (the distributed cache). That cache cannot clear only its
+/// first level, nor forget the tags that it has read, so a clearing replaces this whole object. The cache resolves its levels from this provider, and all
+/// other services from the container.
 /// </summary>
 #pragma warning disable CA1001 // Loads may still write to a memory that was replaced, and it holds nothing but its entries.
 internal sealed class CacheLevels : IKeyedServiceProvider
@@ -69,7 +70,9 @@ internal sealed class CacheLevels : IKeyedServiceProvider
     private static MemoryDistributedCache EmptyLevel() =>
         new(Options.Create(new MemoryDistributedCacheOptions { SizeLimit = 0 }));
 
-    /// <summary>A second level in the memory of this instance is left out, because it would keep what others have removed.</summary>
+    /// <summary>
+    /// Wraps the distributed cache. Returns null if there is none, or if it is in this instance's memory, where it would keep what others have removed.
+    /// </summary>
     private SecondLevel? Wrap(IDistributedCache? shared)
     {
         if (shared is null || shared.GetType() == typeof(MemoryDistributedCache))

@@ -16,8 +16,8 @@ internal enum ValueSource
 }
 
 /// <summary>
-/// What Microsoft's cache is doing when it writes to one of its levels. It passes them only a key, so this travels in the async flow. The
-/// levels then know whether the value was removed since it was read, and drop it.
+/// What Microsoft's cache is doing when it writes to one of its levels. The cache passes only a key to the levels, so this object travels in the async flow.
+/// A level can then tell whether the value was removed since it was read, and drop the value.
 /// </summary>
 /// <param name="removals">The removals of the cache.</param>
 /// <param name="source">Where the value comes from.</param>
@@ -33,15 +33,15 @@ internal sealed class CacheOperation(
     private readonly long _began = removals.Now;
 
     /// <summary>
-    /// The operation of this async flow. A method that is not async changes it for its caller too, which is how a factory tells the code that
-    /// stores its result.
+    /// The operation of this async flow. If a method that is not async sets it, the method's caller sees the value too. That is how a factory informs the
+    /// code that stores its result.
     /// </summary>
     public static CacheOperation? Current
     {
         get => Flow.Value;
         set
         {
-            // The async method that is running restores the suppression for its caller.
+            // A suppressed flow would lose the value. The running async method restores the suppression for its caller.
             if (ExecutionContext.IsFlowSuppressed())
             {
                 ExecutionContext.RestoreFlow();
@@ -53,10 +53,10 @@ internal sealed class CacheOperation(
 
     public ValueSource Source => source;
 
-    /// <summary>They are copied, because the caller may change its list while the value is still being written.</summary>
+    /// <summary>A copy of the tags, because the caller may change its list while the value is still being written.</summary>
     public string[] Tags { get; } = tags is null ? [] : [.. tags];
 
-    /// <summary>What it has stored in the memory, if anything.</summary>
+    /// <summary>The value that the operation has stored in the memory, if any.</summary>
     public object? Stored { get; set; }
 
     public bool IsOutdated =>

@@ -13,13 +13,13 @@ namespace Swim.Caching;
 internal sealed class CircuitStore : IKeyedServiceProvider
 #pragma warning restore CA1001
 {
-    // Blazor gives this one tag with each read and write. It is not public.
+    // The tag that Blazor passes with each read and write of a circuit. Blazor's constant is not public.
     private const string Tag = "Microsoft.AspNetCore.Components.Server.PersistedCircuitState";
 
     private readonly CacheLevels _levels;
     private readonly MemoryCache _memory;
 
-    /// <param name="levels">Levels without a second one, which give all services but the memory.</param>
+    /// <param name="levels">Levels without a second level, which supply all services except the memory.</param>
     /// <param name="create">Creates Microsoft's cache from the services that it is given.</param>
     public CircuitStore(CacheLevels levels, Func<IServiceProvider, HybridCache> create)
     {
@@ -30,7 +30,7 @@ internal sealed class CircuitStore : IKeyedServiceProvider
 
     public HybridCache Cache { get; }
 
-    /// <summary>Every read asks this, so it enumerates nothing.</summary>
+    /// <summary>Whether the tags are those of a Blazor circuit. The check enumerates nothing, because every read makes it.</summary>
     public static bool IsCircuit(IEnumerable<string>? tags) => tags is string[] and [Tag];
 
     public void Remove(in Removal removal)

@@ -2,13 +2,13 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace Swim.Caching;
 
-/// <content>The changes of this instance, which go to the second level first and then to the others, and the removals of the others.</content>
+/// <content>Handles this instance's changes, which go first to the second level and then to the other instances, and the removals of other instances.</content>
 internal partial class ClusterHybridCache
 {
-    // So many removals go to the second level at once. The others are told after each part, because their repairs need a prompt removal.
+    // Limits the removals that go to the second level together. Other instances are told after each part, because their repairs need prompt removals.
     private const int SecondLevelPartSize = 64;
 
-    // A bulk removal waits for room after each part. Messages that all waited at once would reach the limit of that wait, and be dropped.
+    // Limits one part without a second level. Each part waits for room in the send queue, because messages that all waited at once would be dropped.
     private const int PartSize = 1024;
 
     public Task Applied => Levels.HasSecondLevel ? _writes.Repairs : Task.CompletedTask;
@@ -110,7 +110,9 @@ internal partial class ClusterHybridCache
 
     public void Confirmed(TimeSpan age) => _writes.Confirmed(age);
 
-    /// <summary>The removal of what reads of the second level have copied into a memory. A tag has no special form for that.</summary>
+    /// <summary>
+    /// Returns the removal that drops only the in-memory copies of a key. The removal of a tag is returned unchanged, because it has no such form.
+    /// </summary>
     private static Removal CopiesOf(Removal removal) =>
         removal.Kind == RemovalKind.Key ? Removal.OfCopy(removal.Name) : removal;
 
@@ -161,7 +163,9 @@ internal partial class ClusterHybridCache
         return levels;
     }
 
-    /// <summary>The others are told only after the change, or they would read the old value from the second level again.</summary>
+    /// <summary>
+    /// Awaits a change, and only then sends its removals, because other instances would otherwise read the old value from the second level again.
+    /// </summary>
     private async ValueTask EndChangeAsync(ValueTask change, Removal[] removals, CacheOperation? set)
     {
         try
@@ -184,7 +188,7 @@ internal partial class ClusterHybridCache
         }
     }
 
-    /// <summary>With that option, waits once for all instances, however many parts the change had.</summary>
+    /// <summary>With <see cref="ClusterCacheOptions.WaitForAllInstances"/>, waits for all instances after the last part of a change.</summary>
     private async ValueTask ConfirmAsync(
         Removal[] removals,
         CacheOperation? set,
@@ -201,7 +205,7 @@ internal partial class ClusterHybridCache
             .WaitAsync(cancellationToken)
             .ConfigureAwait(false);
 
-        // An instance may have read an old value that another one has taken out of the second level only now (R21.6).
+        // An instance may have read an old value that another instance has only now removed from the second level (R21.6).
         if (isConfirmed && Levels.HasSecondLevel)
         {
             await _writes.Repairs.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -215,7 +219,7 @@ internal partial class ClusterHybridCache
         }
     }
 
-    /// <summary>Removes what reads have brought into the memory during a change, which also reaches levels that are newer than it.</summary>
+    /// <summary>Removes the values that reads have put into the memory during a change, also if a clearing has replaced the levels meanwhile.</summary>
     private void RemoveLateCopies(Removal[] removals, CacheOperation? set)
     {
         foreach (var removal in removals)
@@ -229,7 +233,7 @@ internal partial class ClusterHybridCache
         }
     }
 
-    /// <summary>The second level has held an old value of this key, which any instance may have read.</summary>
+    /// <summary>Drops a key from the memories of all instances, because the second level has held an old value that any instance may have read.</summary>
     private void RemoveCopies(string key)
     {
         var copy = Removal.OfCopy(key);
@@ -259,7 +263,9 @@ internal partial class ClusterHybridCache
         }
     }
 
-    /// <summary>It completes at once, because nothing is written to the second level. It is async to keep the operation to itself.</summary>
+    /// <summary>
+    /// Removes a tag from the memory only, and so completes at once. The method is async so that its caller does not see the operation that it sets.
+    /// </summary>
     private async Task RemoveTagFromMemoryAsync(string tag)
     {
         CacheOperation.Current = new CacheOperation(_backplane.Removals, ValueSource.None, tag, tags: null);

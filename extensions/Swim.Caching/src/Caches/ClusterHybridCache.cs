@@ -4,8 +4,11 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace Swim.Caching;
 
-/// <summary>Microsoft's cache, with its removals sent to the other instances. This file has the reads.</summary>
-/// <remarks><see cref="ContextOverload"/> creates it, and may derive from it for that.</remarks>
+/// <summary>
+/// Microsoft's cache, with its removals sent to the other instances. This file has the reads. The first level is the in-process memory, and the second level
+/// is the distributed cache that all instances share.
+/// </summary>
+/// <remarks><see cref="ContextOverload"/> creates this cache, and may derive a class from it at run time.</remarks>
 internal partial class ClusterHybridCache : HybridCache, ILocalCache
 {
     private readonly Backplane _backplane;
@@ -14,7 +17,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
     private readonly Lazy<CircuitStore> _circuits;
     private volatile CacheLevels? _levels;
 
-    /// <param name="backplane">Its backplane.</param>
+    /// <param name="backplane">The backplane of the cache.</param>
     /// <param name="services">The container.</param>
     /// <param name="create">Creates Microsoft's cache from the services that it is given.</param>
     public ClusterHybridCache(
@@ -27,15 +30,15 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         _writes = new RecentWrites(backplane, RemoveCopies);
         _createLevels = () => new CacheLevels(services, create, backplane, _writes);
 
-        // It gets levels of its own, because it would keep the entries of the present ones from being collected after a clearing.
+        // The store gets its own levels, because a reference to the current levels would keep their entries from being collected after a clearing.
         _circuits = new(() => new CircuitStore(_createLevels(), create));
     }
 
     public Backplane Backplane => _backplane;
 
     /// <summary>
-    /// They are not created in the constructor. Microsoft's cache reads the second level at once, and that of Redis then asks the container
-    /// for the cache, which would create a second one that gets no removals.
+    /// The current levels, which are created at the first use and not in the constructor. Microsoft's cache reads the second level at once, and the Redis
+    /// level then asks the container for the cache, which would create a second cache that gets no removals.
     /// </summary>
     public CacheLevels Levels => _levels ?? CreateFirstLevels();
 
@@ -74,7 +77,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         return ReadAsync(key, loader, options, tags, cancellationToken);
     }
 
-    /// <summary>Calls that overload of another cache. Only the class that overrides the overload can name it.</summary>
+    /// <summary>Calls the overload with a context on another cache. Only the class that <see cref="ContextOverload"/> derives can name that overload.</summary>
     protected internal virtual ValueTask<T> AskWithContextAsync<TState, T>(
         HybridCache cache,
         string key,
@@ -85,7 +88,9 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         CancellationToken cancellationToken
     ) => throw new UnreachableException();
 
-    /// <summary>This method is not async, because its caller must keep the <see cref="DeferredStore"/> that it begins.</summary>
+    /// <summary>
+    /// Begins a <see cref="DeferredStore"/>, and reads the key. The method is not async, because the store must stay in its caller's async flow.
+    /// </summary>
     private ValueTask<T> ReadBeforeStoreAsync<TState, T>(
         string key,
         TState state,
@@ -151,7 +156,10 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         return Interlocked.CompareExchange(ref _levels, levels, null) ?? levels;
     }
 
-    /// <summary>A second level keeps a circuit through a clearing, and lets it resume at another instance, so it is an ordinary entry then.</summary>
+    /// <summary>
+    /// Returns the <see cref="CircuitStore"/>'s cache for a Blazor circuit, and otherwise null. With a second level a circuit is an ordinary entry, because
+    /// that level keeps it through a clearing, and lets it resume at another instance.
+    /// </summary>
     private HybridCache? CircuitsFor(IEnumerable<string>? tags) =>
         CircuitStore.IsCircuit(tags) && !Levels.HasSecondLevel ? _circuits.Value.Cache : null;
 
@@ -163,8 +171,8 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
     }
 
     /// <summary>
-    /// Microsoft's cache lets a caller join a load that is under way. That load may have begun before a removal that this caller must see. So
-    /// a caller that did not load the value itself asks once more, which is usually a hit, and otherwise gets a load that began after it.
+    /// Awaits a read, and repeats it if its value may be outdated. Microsoft's cache lets a caller join a running load, which may have begun before a removal
+    /// that this caller must see. The second read is usually a hit, and otherwise gets a load that began after the first read.
     /// </summary>
     private async ValueTask<T> FinishAsync<T>(
         ValueTask<T> result,
@@ -175,7 +183,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
     {
         var value = await result.ConfigureAwait(false);
 
-        // While the memory is off, removals may be missing, so any load that was under way is in doubt.
+        // While reads ignore the memory, removals may be missing, so any load that was running may be outdated.
         var isInDoubt = _backplane.IsMemoryOff || _backplane.Removals.Remembers(read.Key, read.Tags);
 
         return read.HasLoaded || !isInDoubt
@@ -235,7 +243,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
 
         protected abstract ValueTask<T> CallFactoryAsync(object? context, CancellationToken stop);
 
-        /// <summary>This method is not async, because its caller must see the operation that it begins.</summary>
+        /// <summary>Runs the caller's factory. The method is not async, because its caller must see the <see cref="CacheOperation"/> that it sets.</summary>
         private ValueTask<T> LoadAsync(object? context, CancellationToken stop)
         {
             HasLoaded = true;

@@ -44,7 +44,7 @@ internal static class ContextOverload
         return overload is null ? null : Derive(overload);
     }
 
-    /// <summary>Returns the type of the context if this is the overload, and otherwise null.</summary>
+    /// <summary>Returns the type of the context if the method is the overload with a context, and otherwise null.</summary>
     private static Type? ContextOf(MethodInfo method) =>
         method is { Name: nameof(HybridCache.GetOrCreateAsync), IsVirtual: true }
         && method.GetParameters() is [var key, _, var factory, _, _, _]

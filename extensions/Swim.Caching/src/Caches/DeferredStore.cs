@@ -21,14 +21,16 @@ internal sealed class DeferredStore(RemovalClock removals, string key, IEnumerab
     public static DeferredStore? For(string key) =>
         Flow.Value is { } store && store.HasLoaded(key) ? store : null;
 
-    /// <summary>Whether a read is the first half of that overload. No other caller has a state of a type that is nested in the base class.</summary>
+    /// <summary>
+    /// Whether a read is the first half of the overload with a context. Only that overload passes a state whose type is nested in <see cref="HybridCache"/>.
+    /// </summary>
     public static bool Follows<TState>(HybridCacheEntryOptions? options) =>
         (options?.Flags & NoWrites) == NoWrites && typeof(TState).DeclaringType == typeof(HybridCache);
 
     /// <summary>Puts this store into the flow of the async method that is running.</summary>
     public void Begin()
     {
-        // That method restores the suppression for its caller.
+        // A suppressed flow would lose the value. The running async method restores the suppression for its caller.
         if (ExecutionContext.IsFlowSuppressed())
         {
             ExecutionContext.RestoreFlow();
@@ -38,7 +40,7 @@ internal sealed class DeferredStore(RemovalClock removals, string key, IEnumerab
     }
 
     /// <summary>Runs the application's factory, whose own calls of <c>SetAsync</c> are real changes.</summary>
-    /// <param name="cache">Microsoft's cache of this moment. A clearing replaces it, and so discards the value.</param>
+    /// <param name="cache">Microsoft's cache at the start of the load. A clearing replaces that cache, and so discards the value.</param>
     /// <param name="state">The state of the factory.</param>
     /// <param name="stop">Cancels the load.</param>
     public async ValueTask<T> LoadAsync<TState, T>(
@@ -54,7 +56,7 @@ internal sealed class DeferredStore(RemovalClock removals, string key, IEnumerab
         _cache = cache;
         _load = load;
 
-        // Callers that joined this load get its value before it is stored, and must find out even if very many removals have followed.
+        // Callers that joined this load get its value before it is stored, and must learn that it is outdated even after very many further removals.
         if (load.IsOutdated)
         {
             removals.KeepInMind(key);

@@ -22,14 +22,14 @@ internal sealed class FirstLevel(Backplane backplane, MemoryCache memory) : IMem
 
     public ICacheEntry CreateEntry(object key)
     {
-        // A read that skips the memory leaves its time unused, and a value must be stored with the time after its load.
+        // Discard the time that MemoryClock would reuse, because a value must be stored with the time after its load.
         ReadingThread.Current.BeganAt = 0;
         var name = (string)key;
         var operation = CacheOperation.For(name);
         return Guarded.CreateEntry(name, entry => !TryStore(operation, name, entry.Value));
     }
 
-    /// <summary>A read calls this too, for an entry that it has found and whose tag was removed.</summary>
+    /// <summary>Removes a key. A read calls this method too, if it has found an entry whose tag was removed.</summary>
     public void Remove(object key)
     {
         ReadingThread.Current.HasHit = false;
@@ -38,7 +38,7 @@ internal sealed class FirstLevel(Backplane backplane, MemoryCache memory) : IMem
 
     public void Dispose() => memory.Dispose();
 
-    /// <summary>A value of unknown origin is not stored, because it might be an old one.</summary>
+    /// <summary>Returns whether the value may be stored. A value whose operation is outdated or unknown is not stored, because it might be old.</summary>
     private bool TryStore(CacheOperation? operation, string key, object? value)
     {
         if (operation is { IsOutdated: false })
@@ -47,7 +47,7 @@ internal sealed class FirstLevel(Backplane backplane, MemoryCache memory) : IMem
             return true;
         }
 
-        // Callers that joined this load must find out, even if very many removals have followed.
+        // Callers that joined this load must learn that it is outdated, even after very many further removals.
         backplane.Removals.KeepInMind(key);
         return false;
     }

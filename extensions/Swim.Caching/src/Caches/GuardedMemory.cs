@@ -6,7 +6,7 @@ namespace Swim.Caching;
 /// <summary>Microsoft's memory cache, in which a value never becomes visible if it was removed while it was loaded.</summary>
 internal sealed class GuardedMemory(MemoryCache memory)
 {
-    // Checking and storing a value must be one step against the removal of its key. Keys share these locks.
+    // Make checking and storing a value atomic with respect to the removal of its key. Keys share these locks by their hash.
     private readonly Lock[] _locks = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
 
     /// <summary>The memory itself, for reading.</summary>
@@ -40,7 +40,7 @@ internal sealed class GuardedMemory(MemoryCache memory)
     /// <summary>Removes the chosen keys, after the removal of all has been noted. Returns false if there were none.</summary>
     public bool RemoveAll(Func<string, bool> isChosen)
     {
-        // A value that has passed its check a moment ago must be stored before the keys are listed.
+        // Passing through every lock ensures that a value that has just passed its check is stored before the keys are listed.
         foreach (var stripe in _locks)
         {
             stripe.Enter();
@@ -100,7 +100,7 @@ internal sealed class GuardedMemory(MemoryCache memory)
             set => inner.Size = value;
         }
 
-        /// <summary>Stores the entry. One that has expired is not stored, and its eviction callbacks still run.</summary>
+        /// <summary>Stores the entry. An outdated entry is given a past expiry, so that it is not stored but its eviction callbacks still run.</summary>
         public void Dispose()
         {
             lock (stripe)

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Internal;
 namespace Swim.Caching;
 
 /// <summary>
-/// The clock of the first level. Reading the time is a large part of a hit, so the memory gets the reading with which the same call has just
-/// checked <see cref="ClusterCacheOptions.MaxStaleTime"/>. Each reading serves once, and without one the clock is read as usual.
+/// The clock of the in-process memory. Reading the time is a large part of the cost of a hit, so the memory reuses the time with which the same call has just
+/// checked <see cref="ClusterCacheOptions.MaxStaleTime"/>. Each such time is used once, and otherwise the system clock is read.
 /// </summary>
 internal sealed class MemoryClock : ISystemClock
 {

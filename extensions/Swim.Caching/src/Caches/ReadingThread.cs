@@ -14,7 +14,7 @@ internal sealed class ReadingThread
     /// <summary>Whether the read has found a valid entry in the memory.</summary>
     public bool HasHit { get; set; }
 
-    /// <summary>A read begins, which has taken this time from this clock.</summary>
+    /// <summary>Resets the state for a new read. The given time is kept for reuse only if it comes from the system clock.</summary>
     public void Begin(TimeProvider clock, long utcTicks)
     {
         BeganAt = clock == TimeProvider.System ? utcTicks : 0;

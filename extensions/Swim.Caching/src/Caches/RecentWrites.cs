@@ -6,8 +6,8 @@ using Microsoft.Extensions.Caching.Distributed;
 namespace Swim.Caching;
 
 /// <summary>
-/// R21.6: the loaded values that this instance has lately written to the second level. Another instance may have changed and removed the key
-/// between the load and the write, and its removal arrives here only afterwards. The old value is then taken out again.
+/// R21.6: the loaded values that this instance has recently written to the second level (the distributed cache). Another instance may have changed and
+/// removed the key between the load and the write, and its removal arrives here only afterwards. A repair then deletes the old value from that level.
 /// </summary>
 /// <param name="backplane">The backplane of the cache.</param>
 /// <param name="repaired">Is called with each key whose old value the second level may have served, and no longer has.</param>
@@ -16,7 +16,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
     private const int MaxWrites = 65_536;
     private const int MaxRepairsAtOnce = 64;
 
-    // An instance sends a removal when the second level has answered, which is taken to need less than this.
+    // The assumed maximum time from a removal in the second level until its instance sends the removal to the others.
     private static readonly TimeSpan RemovalTime = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -51,7 +51,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
     {
         var write = new Write(level, key, load.Tags, HashOf(value));
 
-        // A removal is noted before it looks for writes, so either this sees the removal, or the removal sees this write.
+        // A removal is recorded before its handler looks for writes, so either this method sees the removal, or the handler sees this write.
         lock (_lock)
         {
             if (load.IsOutdated)
@@ -73,12 +73,12 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
         }
     }
 
-    /// <summary>Another instance has removed or set the key.</summary>
+    /// <summary>Repairs the recent writes of a key that another instance has removed or set.</summary>
     public void Repair(string key) => RepairIf(key, _ => true);
 
     /// <summary>
-    /// Another instance has removed the tag. The time of that removal does not cover each old value, because the clocks of instances differ, and
-    /// Microsoft's cache gives a load the time of its end if the tag was also removed just before it.
+    /// Repairs the recent writes with a tag that another instance has removed. The tag's removal time does not invalidate every old value, because the clocks
+    /// of instances differ, and Microsoft's cache stamps a load with the time of its end if the tag was also removed just before the load.
     /// </summary>
     public void RepairTag(string tag)
     {
@@ -98,10 +98,12 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
         }
     }
 
-    /// <summary>This instance is about to remove or set the key in the second level, which only a write that is under way can overtake.</summary>
+    /// <summary>
+    /// Repairs the unfinished writes of a key that this instance is about to remove or set, because only those writes can land after the change.
+    /// </summary>
     public void RepairIfUnderWay(string key) => RepairIf(key, write => !write.Ended.Task.IsCompleted);
 
-    /// <summary>Removals were lost, so any of the writes may be an old value.</summary>
+    /// <summary>Repairs all recent writes, because removals were lost, and so any write may have stored an old value.</summary>
     public void RepairAll()
     {
         lock (_lock)
@@ -110,7 +112,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
         }
     }
 
-    /// <summary>Forgets the writes for which no removal can arrive any more, given that all removals older than this have arrived.</summary>
+    /// <summary>Forgets the writes for which no removal can arrive any more, given that all removals older than <paramref name="age"/> have arrived.</summary>
     public void Confirmed(TimeSpan age)
     {
         lock (_lock)
@@ -190,7 +192,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
 
     private async Task RepairAsync(Task previous, string key, List<Write> writes)
     {
-        // It yields, because its caller holds locks.
+        // Always yield, because the caller holds locks.
         await previous.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         using var limit = new CancellationTokenSource(backplane.Options.MaxStaleTime, backplane.Clock);
         var level = writes[0].Level;
@@ -230,7 +232,7 @@ internal sealed class RecentWrites(Backplane backplane, Action<string> repaired)
         public string[] Tags => tags;
         public ulong Hash => hash;
 
-        /// <summary>The write of the same key before this one, which may arrive later.</summary>
+        /// <summary>The previous write of the same key, which may reach the second level after this write.</summary>
         public Write? Earlier { get; set; }
 
         public long EndedAt { get; set; }

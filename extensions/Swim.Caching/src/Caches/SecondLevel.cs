@@ -3,7 +3,7 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace Swim.Caching;
 
-/// <summary>The level that all instances share, without the writes that must not reach it.</summary>
+/// <summary>Wraps the distributed cache that all instances share, and keeps the values of outdated loads from being written to it.</summary>
 internal class SecondLevel(IDistributedCache shared, RemovalClock removals, RecentWrites writes)
     : IDistributedCache
 {
@@ -12,7 +12,7 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
 
     private readonly Lock _lock = new();
 
-    // It completes when Microsoft's cache has the answers to all reads of tags so far, and never fails.
+    // Completes when Microsoft's cache has the answers to all reads of tags so far, and never fails.
     private volatile Task _tagReads = Task.CompletedTask;
 
     public byte[]? Get(string key) => shared.Get(key);
@@ -40,8 +40,8 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
     ) => Write(key, new ReadOnlySequence<byte>(value), () => shared.SetAsync(key, value, options, token));
 
     /// <summary>
-    /// Microsoft's cache reads a tag when it first meets it, and takes an entry for valid if that arrives before the answer. So an entry is
-    /// held back until the earlier reads of tags have ended. This method is not async, because its caller must see the operation that it begins.
+    /// Reads a key, and holds an entry back until all earlier reads of tags have ended. Microsoft's cache reads a tag when it first meets the tag, and treats
+    /// an entry that arrives before the answer as valid. The method is not async, because its caller must see the operation that it sets.
     /// </summary>
     protected Task<T> Read<T>(string key, Func<Task<T>> read, CancellationToken token)
     {
@@ -57,7 +57,7 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
 
     protected Task Write(string key, ReadOnlySequence<byte> value, Func<Task> write)
     {
-        // The instance that has removed a tag has written that here already.
+        // The instance that has removed the tag has already written the removal to the second level.
         if (CacheOperation.Current is { Source: ValueSource.None })
         {
             return Task.CompletedTask;
@@ -77,7 +77,7 @@ internal class SecondLevel(IDistributedCache shared, RemovalClock removals, Rece
 
     private Task<T> TrackTagRead<T>(Task<T> reading)
     {
-        // The cache has taken the answer when this continuation ends, because its own runs within it.
+        // The cache has processed the answer when this continuation ends, because the cache's own continuation runs synchronously within it.
         var answer = new TaskCompletionSource<T>();
         var taken = reading.ContinueWith(
             answer.SetFromTask,

@@ -46,7 +46,7 @@ internal sealed class CacheRegistration
 
     /// <summary>Adds a backplane, which runs while the host does.</summary>
     /// <param name="builder">The builder of the member.</param>
-    /// <param name="topic">The name of its messages and events, and of the member's tag.</param>
+    /// <param name="topic">The name of the backplane's messages and events, and of the member's tag.</param>
     /// <param name="resolveCache">Resolves the cache, which must have attached itself to <see cref="BackplaneOf"/> then.</param>
     /// <exception cref="InvalidOperationException">Another cache of the member has this topic.</exception>
     public static CacheRegistration Add(
@@ -69,7 +69,7 @@ internal sealed class CacheRegistration
     public Backplane BackplaneOf(IServiceProvider services) =>
         services.GetRequiredKeyedService<Backplane>(this);
 
-    /// <summary>Gives it another member, another topic and other options, before the container is built.</summary>
+    /// <summary>Gives the cache another member, another topic and other options, before the container is built.</summary>
     /// <exception cref="InvalidOperationException">Another cache of the member has this topic.</exception>
     public void Change(ISwimBuilder builder, string topic, ClusterCacheOptions options)
     {
@@ -98,7 +98,7 @@ internal sealed class CacheRegistration
         }
     }
 
-    /// <summary>The cache may later move to another member, so both callbacks check that it is still that of this builder.</summary>
+    /// <summary>Adds the cache's tag and its start to a member. Both callbacks check that the cache has not since moved to another member.</summary>
     private void AddTo(ISwimBuilder builder)
     {
         builder.AddTags(_ =>

@@ -136,7 +136,10 @@ internal sealed class CachesPage : IDashboardPage
             _ => Condition.Ok,
         };
 
-    /// <summary>Strict instances may wait for different processes, and an operator needs the commands for all of them.</summary>
+    /// <summary>
+    /// Returns the text by which troubles are kept apart if it may ask to remove processes. Strict instances may wait for different processes, and an
+    /// operator needs the commands for all of them.
+    /// </summary>
     private static string? RemovalAdviceOf(CacheReport cache) =>
         cache.AsksForRemoval == false ? null : cache.Doubt;
 

@@ -36,7 +36,7 @@ internal static class InvalidationRegistration<
         ));
         registrations.AddSingleton<ISwimInvalidationPublisher<THandler>>(PublisherOf);
 
-        // The publisher does not depend on the handler, so one class can be the handler and take the publisher.
+        // The publisher does not depend on the handler, so one class can be the handler and have the publisher injected.
         void Attach(IServiceProvider services)
         {
             RequireOneObject(registrations);
@@ -48,7 +48,10 @@ internal static class InvalidationRegistration<
     private static InvalidationPublisher<THandler> PublisherOf(IServiceProvider services) =>
         services.GetRequiredService<InvalidationPublisher<THandler>>();
 
-    /// <summary>If the container made several objects of the class, the application would read another cache than Swim invalidates.</summary>
+    /// <summary>
+    /// Throws if the container would create several objects of the handler's class, because the application would then read another cache than Swim
+    /// invalidates.
+    /// </summary>
     private static void RequireOneObject(IServiceCollection registrations)
     {
         var own = registrations.LastOrDefault(one =>

@@ -11,7 +11,7 @@ namespace Swim.Caching;
 /// <summary>Puts a cluster cache in the place of each of Microsoft's <see cref="HybridCache"/> registrations that has a service key.</summary>
 internal sealed class KeyedCaches
 {
-    // Each takes one of the member's 256 names of messages. A program with more must still start, and is warned of the rest.
+    // Limits the keyed caches that are included automatically, because each uses one of the member's 256 message names. The rest get a warning.
     private const int MaxTakenUnasked = 100;
 
     private readonly IServiceCollection _services;
@@ -37,7 +37,7 @@ internal sealed class KeyedCaches
         return caches;
     }
 
-    /// <summary>Takes over those that are registered so far, each under a name that has its key.</summary>
+    /// <summary>Takes over the keyed caches that are registered so far, each under a topic that includes its key.</summary>
     public void AddAll(ISwimBuilder builder, ClusterCacheOptions options)
     {
         if (!options.IncludeKeyedCaches)
@@ -98,13 +98,15 @@ internal sealed class KeyedCaches
     private static bool IsMicrosofts(ServiceDescriptor service) =>
         service.KeyedImplementationFactory?.Target?.GetType().Assembly == typeof(HybridCacheOptions).Assembly;
 
-    /// <summary>A wrapper is created by a factory. So is FusionCache's adapter, which has a backplane of its own.</summary>
+    /// <summary>
+    /// Whether another library's factory creates the cache, as for a wrapper. FusionCache's adapter is excepted, because it has its own backplane.
+    /// </summary>
     private static bool MayWrapMicrosofts(ServiceDescriptor service) =>
         !IsMicrosofts(service)
         && service.KeyedImplementationFactory is { } factory
         && factory.Target?.GetType().Assembly.GetName().Name != "ZiggyCreatures.FusionCache";
 
-    /// <summary>A key that does not fit into the name of a message is replaced by its hash.</summary>
+    /// <summary>Returns the topic of a keyed cache. A key that does not fit into the name of a message is replaced by its hash.</summary>
     private static string TopicOf(ClusterCacheOptions options, object key)
     {
         var text = FormattableString.Invariant($"{key}");
@@ -155,7 +157,9 @@ internal sealed class KeyedCaches
             .OfType<object>()
             .Distinct();
 
-    /// <summary>Names those that were taken unasked, and warns of those that were registered too late. Only the start of the host knows both.</summary>
+    /// <summary>
+    /// Logs the keyed caches that were included automatically, and warns of those registered too late. Both are known only when the host starts.
+    /// </summary>
     private sealed class StartReport(KeyedCaches caches, IServiceProvider services) : IHostedService
     {
         public Task StartAsync(CancellationToken cancellationToken)

@@ -4,8 +4,8 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// A cache of Swim that takes the place of a service of Microsoft's. The application may wrap that service afterwards, so the class that the
-/// container returns does not tell whether Swim's cache is in use. It is in use if creating the service has asked for it.
+/// A cache of Swim that replaces a service of Microsoft's. The application may wrap that service afterwards, so the class that the container returns does not
+/// tell whether Swim's cache is in use. The cache is in use if creating the service has resolved the cache.
 /// </summary>
 /// <typeparam name="TService">The type under which the application gets the cache.</typeparam>
 internal sealed class ReplacedService<TService>

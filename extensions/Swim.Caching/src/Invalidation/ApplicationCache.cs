@@ -6,14 +6,14 @@ namespace Swim.Caching;
 /// R21.8: an application's own cache, which Swim reaches only through a handler. All state is used under the lock of the backplane, and the
 /// handler runs outside of that lock. One <see cref="HandlerBatch"/> runs, while the next collects what arrives meanwhile.
 /// <para>
-/// The other caches check their trust at each read. Swim sees no read of this one, so a periodic <see cref="Check"/> tells the handler to
-/// clear shortly before <see cref="ClusterCacheOptions.MaxStaleTime"/> is over. The backplane takes a text for applied as soon as it is in a
-/// batch. So each batch keeps the time up to which the cache was complete without it, and the same limit applies to that time.
+/// Other caches check at each read whether removals may have been missed. Swim sees no read of this cache, so a periodic <see cref="Check"/> tells the
+/// handler to clear shortly before <see cref="ClusterCacheOptions.MaxStaleTime"/> is over. The backplane counts an invalidation as applied once it is in a
+/// batch. So each batch keeps the time up to which the cache was current without the batch, and the same limit applies to that time.
 /// </para>
 /// </summary>
 internal sealed class ApplicationCache : ILocalCache
 {
-    // Each late call may block a thread of the pool for good.
+    // Limits the handler calls that have not returned, because each late call may block a thread of the pool forever.
     private const int MaxUnendedBatches = 8;
 
     private readonly Backplane _backplane;
@@ -48,7 +48,10 @@ internal sealed class ApplicationCache : ILocalCache
 
     private Trust Trust => Memory.Trust;
 
-    /// <summary>The application may have filled its cache before the backplane existed, and no catch-up reaches back that far.</summary>
+    /// <summary>
+    /// Starts the periodic check and clears the cache, because the application may have filled it before the backplane existed, and no catch-up reaches back
+    /// that far.
+    /// </summary>
     public void Start()
     {
         Driver.Member.Attach(effects => new CheckTimer(effects, this));
@@ -94,7 +97,9 @@ internal sealed class ApplicationCache : ILocalCache
         Driver.Begin(() => batch.RunAsync(_handler), failure => Ended(batch, failure));
     }
 
-    /// <summary>A failed batch stays until the next check, so that a handler that always throws is not called in a tight loop.</summary>
+    /// <summary>
+    /// Handles the end of a batch. A failed batch stays until the next check, so that a handler that always throws is not called in a tight loop.
+    /// </summary>
     private void Ended(HandlerBatch batch, Exception? failure)
     {
         _unendedBatches--;
@@ -142,7 +147,9 @@ internal sealed class ApplicationCache : ILocalCache
         }
     }
 
-    /// <summary>R21.2: in doubt, each instance clears at a moment of its own, so that they do not all load at once.</summary>
+    /// <summary>
+    /// R21.2: whether unconfirmed removals require a clearing now. Each instance clears at a different time, so that they do not all reload at once.
+    /// </summary>
     private bool IsClearingDue()
     {
         _expiry.Seed = Trust.Keys.Seed;
@@ -158,7 +165,7 @@ internal sealed class ApplicationCache : ILocalCache
         Memory.Clear(ClearReason.Gap, why);
     }
 
-    /// <summary>A batch is also late if its texts have arrived late, which is not the fault of the handler.</summary>
+    /// <summary>Warns if the handler is slow. A batch can also be late because its texts arrived late, which is not the handler's fault.</summary>
     private void WarnIfSlow(HandlerBatch batch)
     {
         if (Driver.Now.Ticks - batch.CreatedAt >= _maxAge / 2 && _warnings.Allows("late"))
@@ -176,7 +183,9 @@ internal sealed class ApplicationCache : ILocalCache
         _running = null;
     }
 
-    /// <summary>The keeper's own steps would not do, because they begin only when the member has started, and end if the keeper fails.</summary>
+    /// <summary>
+    /// Runs the periodic check. The keeper's steps cannot do that, because they begin only when the member has started, and end if the keeper fails.
+    /// </summary>
     private sealed class CheckTimer : Extension
     {
         private readonly ApplicationCache _cache;

@@ -18,7 +18,7 @@ internal sealed class HandlerBatch
     private List<string>? _texts = [];
     private int _characters;
 
-    /// <summary>By the time of <see cref="Trust"/>, no invalidation from before this depends on the batch.</summary>
+    /// <summary>A time of <see cref="Trust"/> before which all invalidations have been applied even without this batch.</summary>
     public required long CompleteAt { get; set; }
 
     /// <summary>When the batch was created, by the monotonic clock.</summary>
@@ -28,7 +28,9 @@ internal sealed class HandlerBatch
 
     public bool HasFailed { get; set; }
 
-    /// <summary>Returns false if the batch is full. A clearing that has not begun covers any text.</summary>
+    /// <summary>
+    /// Adds a text, and returns false if the batch is then over its limits. A batch that clears ignores the text, because the clearing covers it.
+    /// </summary>
     public bool TryAdd(string text)
     {
         if (_texts is null)
@@ -43,7 +45,7 @@ internal sealed class HandlerBatch
 
     public void MakeClearing() => _texts = null;
 
-    /// <summary>Completes under the lock, so only the backplane may wait for it.</summary>
+    /// <summary>Returns a task that completes when the batch is handled. Only the backplane may await the task, because it completes under the lock.</summary>
     public Task WhenHandled()
     {
         if (_waiters.Count == 0)
@@ -56,7 +58,10 @@ internal sealed class HandlerBatch
 
     public void ReleaseWaiters() => _waiters.ForEach(waiter => waiter.TrySetResult());
 
-    /// <summary>Those who wait for texts now wait for the clearing. Nobody waits for a second clearing, because each may fail.</summary>
+    /// <summary>
+    /// Moves the waiters to the clearing that replaces this batch. If this batch is itself a clearing, its waiters are released, because every clearing may
+    /// fail.
+    /// </summary>
     public void PassWaitersTo(HandlerBatch clearing)
     {
         if (Clears)
@@ -71,7 +76,7 @@ internal sealed class HandlerBatch
 
     public void Cancel(IExtensionEffects effects) => effects.Cancel(_cancellation);
 
-    /// <summary>Calls the application's code, so it must run without any lock.</summary>
+    /// <summary>Calls the application's handler, and so must run without any lock.</summary>
     public async Task RunAsync(ISwimInvalidationHandler handler)
     {
         var token = _cancellation.Token;

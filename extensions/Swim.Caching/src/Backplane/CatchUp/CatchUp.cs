@@ -3,12 +3,12 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// R21.4: an instance that has just joined, or has stalled, fetches the removals that were not sent to it. So it need not clear its memory,
-/// and it also gets those of an instance that never knew it: a tool that has come and gone, or one that has left and finishes its requests.
+/// R21.4: in a catch-up, an instance that has just joined or has stalled fetches the removals that were not sent to it, so that it need not clear its memory.
+/// It also gets the removals of processes that never knew it, such as a short-lived tool, or a member that has left and finishes its requests.
 /// </summary>
 /// <param name="memory">Gets the removals.</param>
 /// <param name="refused">Is called with an instance that has not answered.</param>
-/// <param name="caughtUp">Is called when this instance has all removals from before a time.</param>
+/// <param name="caughtUp">Is called with the time before which this instance now has all removals.</param>
 internal sealed class CatchUp(
     IExtensionEffects effects,
     CacheInstances instances,
@@ -17,17 +17,18 @@ internal sealed class CatchUp(
     Action<long> caughtUp
 )
 {
-    /// <summary>A request is at most this long under way, so it asks for that much more.</summary>
+    /// <summary>The timeout of a catch-up request. The request reaches back this much further, to cover its time in transit.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
+    // Limits the entries of _ended.
     private const int MaxEnded = 1024;
 
-    // An instance that appears this long after the first catch-up was behind a partition, whose end clears the memory anyway.
+    // Limits how long late instances are awaited. An instance that appears later was behind a partition, whose end clears the memory anyway.
     private static readonly TimeSpan MaxJoinTime = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
 
-    // The instances whose end this one has dealt with, and when. Asking for their removals could only cause another clearing.
+    // The instances whose end has been handled, and when. Asking for their removals could only cause another clearing.
     private readonly Dictionary<NodeIdentity, long> _ended = [];
 
     private FirstCatchUp? _first;
@@ -36,18 +37,20 @@ internal sealed class CatchUp(
 
     public bool IsUnderWay { get; private set; }
 
-    /// <summary>Whether the first one has succeeded, and has missed no instance so far.</summary>
+    /// <summary>Whether the first catch-up has succeeded, and no instance has turned out to be missing from it.</summary>
     public bool HasCaughtUp { get; private set; }
 
     /// <summary>
-    /// Whether it could miss instances whose metadata has not arrived. The time is limited, because a member without a name, tags or a job
-    /// never sends any.
+    /// Whether a catch-up now could miss instances whose metadata has not arrived. The wait is limited, because a member without a name, tags or a job never
+    /// sends metadata.
     /// </summary>
     public bool IsPremature => Trust.Now < MaxJoinTime.Ticks && effects.View.AwaitsMetadata;
 
     private Trust Trust => memory.Trust;
 
-    /// <summary>Others may not have known this instance for a while, so they neither sent to it nor waited for it.</summary>
+    /// <summary>
+    /// Makes a catch-up due, because other instances may not have known this instance for a while, and so neither sent to it nor waited for it.
+    /// </summary>
     public void Require()
     {
         IsDue = true;
@@ -55,8 +58,8 @@ internal sealed class CatchUp(
     }
 
     /// <summary>
-    /// The first catch-up can ask only the instances whose metadata has arrived. If an instance appears later that was running then, its
-    /// earlier removals are still missing, and no mark shows that.
+    /// Makes a catch-up due if an instance has appeared that was already running at the first catch-up. That catch-up could ask only the instances whose
+    /// metadata had arrived, so the earlier removals of the late instance are missing, and no mark shows the loss.
     /// </summary>
     public void RequireIfIncomplete()
     {
@@ -67,7 +70,7 @@ internal sealed class CatchUp(
         }
     }
 
-    /// <summary>This instance has dealt with the end of another.</summary>
+    /// <summary>Records that the end of an instance has been handled, so that no catch-up asks for its removals.</summary>
     public void NoteEnded(NodeIdentity instance) => _ended[instance] = Trust.Now;
 
     public void DropOld()
@@ -81,14 +84,14 @@ internal sealed class CatchUp(
         }
     }
 
-    /// <summary>Asks all other instances. If each of them answers, this one has all removals from before that time.</summary>
-    /// <param name="quiet">The absent instances that have removed nothing until then (R24.4).</param>
+    /// <summary>Asks all other instances for removals. If all answer, this instance has all removals from before <paramref name="time"/>.</summary>
+    /// <param name="quiet">The absent instances that the witness shows to have removed nothing until that time (R24.4).</param>
     public void Begin(long time, IEnumerable<NodeIdentity> quiet)
     {
         var others = instances.Others;
         _first ??= new FirstCatchUp(Trust.Now, effects.Now.TimeOfDay);
 
-        // The first one reaches back to the start of this instance, from which its clock counts.
+        // The first catch-up reaches back to the start of this instance, which is time 0 of Trust.Now.
         var age = TimeSpan.FromTicks(HasCaughtUp ? Trust.Now - Trust.ConfirmedAt : Trust.Now) + Timeout;
         var heard = others
             .Union(_ended.Keys)
@@ -102,7 +105,7 @@ internal sealed class CatchUp(
 
         foreach (var other in others)
         {
-            // An instance sends its own removals only from the moment at which it knows this one.
+            // An instance sends its removals here only once it knows this instance, so the first catch-up asks for the instance's own removals too.
             var needless = HasCaughtUp ? heard : heard.Except([other.ToString()]).ToHashSet();
             var request = CacheMessages.Write(new CatchUpRequest(age, needless));
             effects.Call(other, request, Timeout, result => Answered(other, result.Reply));
@@ -119,7 +122,7 @@ internal sealed class CatchUp(
             EndIfAnswered();
         }
 
-        // Replies overtake the queue of the subscription, so a last call to this instance itself waits for the marks that are in it.
+        // Replies overtake the subscription's queue, so a last call to this instance itself waits until the queued marks have been handled.
         void EndIfAnswered()
         {
             if (answers.Count == others.Count && instances.HasChannels)
@@ -166,14 +169,14 @@ internal sealed class CatchUp(
         && Trust.Now - first.At < MaxJoinTime.Ticks
         && instances.Others.Exists(other => !first.Asked.Contains(other) && first.WasRunning(other));
 
-    /// <param name="At">When it began.</param>
-    /// <param name="TimeOfDay">The same by the clock, with which the generations of other instances compare.</param>
+    /// <param name="At">When the first catch-up began, by <see cref="Caching.Trust.Now"/>.</param>
+    /// <param name="TimeOfDay">The time of day at that point, to compare with the generations of other instances.</param>
     private sealed record FirstCatchUp(long At, DateTimeOffset TimeOfDay)
     {
         /// <summary>The instances that have answered with their own removals.</summary>
         public HashSet<NodeIdentity> Asked { get; } = [];
 
-        /// <summary>A generation is the time of a process's start, in microseconds since 1970.</summary>
+        /// <summary>Whether the instance had started by then. A generation is the time of a process's start, in microseconds since 1970.</summary>
         public bool WasRunning(NodeIdentity other) =>
             other.Generation <= (TimeOfDay + ClockTolerance - DateTimeOffset.UnixEpoch).TotalMicroseconds;
     }

@@ -2,17 +2,18 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>R21.4: the latest batches of all instances, for an instance that has not received them itself.</summary>
+/// <summary>R21.4: keeps the latest batches of removals of all instances, to answer an instance that has not received them.</summary>
 internal sealed class RemovalJournal
 {
-    /// <summary>Half of what a reply can hold.</summary>
+    /// <summary>Limits the size of the journal to half of what a reply can hold.</summary>
     public const int MaxBytes = MessagingOptions.MaxPayloadBytes / 2;
 
+    // Limits the entries of _missingAt. The gaps of evicted senders are merged into _anyMissingAt.
     private const int MaxSenders = 4096;
 
     private readonly Queue<(NodeIdentity Sender, long At, ReadOnlyMemory<byte> Batch)> _batches = [];
 
-    // For each sender, the time of its latest batch that is not here. That tells exactly whether an answer is complete.
+    // For each sender, the time of its latest batch that the journal lacks. That time tells whether an answer would have all batches.
     private readonly Dictionary<NodeIdentity, long> _missingAt = [];
     private long _anyMissingAt = long.MinValue;
     private long _bytes;

@@ -3,8 +3,8 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// R21.4: the answering side of a <see cref="CatchUp"/>. It keeps the latest batches of all instances, and forwards further ones to an instance
-/// that does not hear their sender.
+/// R21.4: the answering side of a <see cref="CatchUp"/>. It keeps the latest batches of removals of all instances, and forwards later batches to an instance
+/// that does not receive them from their sender.
 /// </summary>
 internal sealed class RemovalRelay(
     IExtensionEffects effects,
@@ -18,25 +18,25 @@ internal sealed class RemovalRelay(
 
     private readonly RemovalJournal _journal = new();
 
-    // For a sender, the instances that do not hear it, and when each has said so.
+    // For each sender, the instances that do not receive its batches, and when each instance reported that.
     private readonly Dictionary<NodeIdentity, Dictionary<NodeIdentity, long>> _forwardings = [];
 
-    // The latest request of each instance, because a sender that it does not hear may only appear here a moment later.
+    // The latest request of each instance, because a sender whose batches the asker lacks may become known here only after the request.
     private readonly Dictionary<NodeIdentity, (CatchUpRequest Request, long At)> _askers = [];
 
     private long Now => trust.Now;
 
-    /// <summary>Takes a batch that its sender has published.</summary>
+    /// <summary>Stores a batch that its sender has published, and forwards it to the instances that need it.</summary>
     public void Add(NodeIdentity sender, ReadOnlyMemory<byte> batch)
     {
         _journal.Add(sender, batch, Now);
         Forward(sender, batch);
     }
 
-    /// <summary>Batches of a sender may be missing, up to now.</summary>
+    /// <summary>Records that batches of a sender may be missing, up to now.</summary>
     public void AddGap(NodeIdentity sender) => _journal.AddGap(sender, Now);
 
-    /// <summary>Tells the instances that rely on this one for a sender that batches of it are missing.</summary>
+    /// <summary>Tells the instances to which a sender's batches are forwarded that some are missing, so that they clear their memory.</summary>
     public void ForwardGap(NodeIdentity sender) => Forward(sender, AllBatch());
 
     public void SenderEnded(NodeIdentity sender) => _forwardings.Remove(sender);
@@ -51,7 +51,7 @@ internal sealed class RemovalRelay(
 
     public void DropOld()
     {
-        // An instance that needs older ones has cleared its memory since.
+        // An instance that would need older batches has cleared its memory since.
         _journal.DropBefore(Now - (options.MaxStaleTime + (2 * CatchUp.Timeout)).Ticks);
         var present = _forwardings.Count == 0 ? [] : instances.Receivers;
 
@@ -112,7 +112,7 @@ internal sealed class RemovalRelay(
         }
     }
 
-    /// <summary>A receiver that is gone or stalled catches up by itself if it comes back.</summary>
+    /// <summary>Stops forwarding to a receiver that is gone or stalled. The receiver catches up by itself if it comes back.</summary>
     private void ForwardingFailed(NodeIdentity sender, NodeIdentity receiver) =>
         _forwardings.GetValueOrDefault(sender)?.Remove(receiver);
 

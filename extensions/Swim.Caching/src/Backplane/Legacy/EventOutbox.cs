@@ -15,7 +15,7 @@ internal sealed class EventOutbox
     private readonly HashSet<(bool IsTag, string Name)> _waiting = [];
     private long _bytes;
 
-    /// <summary>The payload for removals that were too many, or could not be sent. Every release clears its memory for it.</summary>
+    /// <summary>The payload that replaces removals that were too many, or could not be sent. A receiver of any release clears its memory.</summary>
     public static ReadOnlySpan<byte> Overflow => [2];
 
     public bool IsEmpty => Volatile.Read(ref _bytes) == 0;
@@ -48,7 +48,7 @@ internal sealed class EventOutbox
         }
     }
 
-    /// <summary>Returns true if it is the first removal of the next event. Any thread may call it.</summary>
+    /// <summary>Queues a removal, and returns true if it is the first removal of the next event. Any thread may call the method.</summary>
     public bool Add(in Removal removal)
     {
         lock (_lock)

@@ -5,7 +5,7 @@ namespace Swim.Caching;
 
 /// <summary>R21.7: exchanges removals as gossiped events with instances that get no direct messages, such as those of release 459.</summary>
 /// <param name="memory">Gets the removals.</param>
-/// <param name="absences">Gets the instances that go, because events have no farewell.</param>
+/// <param name="absences">Gets the instances that disappear, because events have no farewell, the mark that confirms a sender's last message.</param>
 /// <param name="options">The options of the cache.</param>
 internal sealed class EventTransport(
     IExtensionEffects effects,
@@ -16,16 +16,16 @@ internal sealed class EventTransport(
     ILogger logger
 )
 {
-    // It is longer than membership needs to notice a crash or a partition.
+    // After this long without confirmation, direct messages count as stuck. Membership needs less time to notice a crash or a partition.
     private const long StuckTime = 15 * TimeSpan.TicksPerSecond;
 
-    // The first event goes at once, and the removals that follow within this time go together.
+    // The minimum interval between two events. The first event is sent at once, and the removals that follow share the next event.
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(100);
 
     private readonly HashSet<NodeIdentity> _peers = [];
     private readonly EventOutbox _outbox = new();
 
-    // Until the member has joined it is not known who needs events, so the removals are kept for one.
+    // Until the member has joined, it is not known who needs events, so the removals are kept for a possible event.
     private volatile bool _needsEvents = true;
     private bool _hasEventFailed;
     private bool _areMessagesStuck;
@@ -36,7 +36,7 @@ internal sealed class EventTransport(
     private bool _isHurried;
     private bool _hasConfirmed;
 
-    // A member that joins or comes back is not told of all earlier events, and some are still under way. Until then nothing is confirmed.
+    // Nothing is confirmed until this time, because a member that joins or returns misses some earlier events, and others are still in transit.
     private long? _joinDoubtUntil;
 
     /// <summary>The number of instances that need events.</summary>
@@ -62,7 +62,7 @@ internal sealed class EventTransport(
 
         foreach (var removal in removals)
         {
-            // An event has no kind for copies, and two instances without channels would repair for each other's without end.
+            // An event cannot mark a removal as a mere copy, so two instances without channels would answer each other's repairs with repairs forever.
             var isNeeded = removal.Kind != RemovalKind.Copy || effects.Member.View.HasChannels;
 
             if (isNeeded && _outbox.Add(removal))
@@ -72,7 +72,7 @@ internal sealed class EventTransport(
         }
     }
 
-    /// <summary>From now on an event waits for no further removals, because the member is about to leave.</summary>
+    /// <summary>Publishes events without the batching delay from now on, because the member is about to leave.</summary>
     public void Hurry()
     {
         _isHurried = true;
@@ -82,7 +82,7 @@ internal sealed class EventTransport(
     /// <summary>Finds out which of these members need events.</summary>
     public void OnMembersChanged(IReadOnlyCollection<NodeIdentity> members)
     {
-        // A change of its own metadata may have taken this instance's offer, and with it the messages of all others.
+        // A change of this instance's metadata may have dropped its announced subscription, and then no instance sends it direct messages.
         if (members.Contains(instances.Snapshot.Identity))
         {
             ClassifyAll();
@@ -104,7 +104,7 @@ internal sealed class EventTransport(
 
     public void Ended(NodeIdentity instance) => _peers.Remove(instance);
 
-    /// <summary>Takes an event that has the name of this cache, or the sign that events were missed.</summary>
+    /// <summary>Handles an event that has the name of this cache, or the notice that events were missed.</summary>
     public void Receive(ClusterEvent received)
     {
         if (received.Missed > 0 && _peers.Count > 0)
@@ -117,8 +117,11 @@ internal sealed class EventTransport(
         }
     }
 
-    /// <summary>Events also serve while messages are stuck although the members answer, as when a firewall lets only UDP through.</summary>
-    /// <param name="unconfirmed">That time of the subscription.</param>
+    /// <summary>
+    /// Decides whether events are needed, and publishes or discards the waiting removals. Events are also used while direct messages are stuck although the
+    /// members answer, as when a firewall lets only UDP through.
+    /// </summary>
+    /// <param name="unconfirmed">How long the subscription has been without confirmation.</param>
     /// <param name="isReady">Whether it is known who needs events.</param>
     public void Step(TimeSpan unconfirmed, bool isReady)
     {
@@ -143,7 +146,10 @@ internal sealed class EventTransport(
         }
     }
 
-    /// <summary>Events have no confirmations, so an answered probe must do as a sign that they arrive.</summary>
+    /// <summary>
+    /// Returns the unconfirmed time, but at least the time since the last answered probe if any instance uses events. Events have no confirmations, so a
+    /// probe is the only sign that they arrive.
+    /// </summary>
     public TimeSpan Limit(TimeSpan unconfirmed)
     {
         if (_peers.Count == 0)
@@ -156,7 +162,9 @@ internal sealed class EventTransport(
         return silence > unconfirmed ? silence : unconfirmed;
     }
 
-    /// <summary>This instance has fetched the removals that travel as messages, up to a time that it is about to confirm.</summary>
+    /// <summary>
+    /// Handles the end of a catch-up, which fetches only direct messages. After a join or a long stall, confirmations then wait for events in transit.
+    /// </summary>
     public void CaughtUp(long time)
     {
         var wasAway = !_hasConfirmed || time - memory.Trust.ConfirmedAt >= options.MaxStaleTime.Ticks;
@@ -168,7 +176,7 @@ internal sealed class EventTransport(
         }
     }
 
-    /// <summary>Publishes the removals that wait, if it is time. Otherwise it asks for a tick.</summary>
+    /// <summary>Publishes the waiting removals if the batching delay has passed, and otherwise asks for a tick at its end.</summary>
     public void Publish()
     {
         if (_isPublishing || !HasReceivers || _outbox.IsEmpty)
@@ -189,7 +197,7 @@ internal sealed class EventTransport(
     private static Removal AsCopy(Removal removal) =>
         removal.Kind == RemovalKind.Key ? Removal.OfCopy(removal.Name) : removal;
 
-    /// <summary>After a failure the next event asks the others to clear their memory.</summary>
+    /// <summary>Handles the result of publishing an event. After a failure, the next event asks the other instances to clear their memory.</summary>
     private void Published(Exception? failure)
     {
         _isPublishing = false;
@@ -231,7 +239,7 @@ internal sealed class EventTransport(
         }
         else if (_areMessagesStuck)
         {
-            // Its message repairs the second level later. A repair for the event too would cause further events without end.
+            // The publisher's direct message repairs the second level later. A repair for the event too would cause further events without end.
             memory.Apply(removals.ConvertAll(AsCopy), publisher);
         }
     }
@@ -252,7 +260,7 @@ internal sealed class EventTransport(
         }
         else if (_peers.Remove(member) && standing != Standing.Active && !SendsMessages(metadata))
         {
-            // Events have no farewell, so it may have taken its last removals with it.
+            // Events have no farewell, so the member's last removals may be lost.
             absences.Add(member, standing == Standing.Left);
         }
     }

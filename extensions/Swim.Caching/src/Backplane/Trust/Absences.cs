@@ -2,12 +2,15 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>R21.3: the instances that may still be running and removing entries, although their removals no longer arrive.</summary>
+/// <summary>
+/// R21.3: tracks the absent instances, which may still be running and removing entries although their removals no longer arrive. An absent instance is silent
+/// if it has not left, and is written off once the cache stops waiting for it. A strict member writes off no instance by time alone.
+/// </summary>
 /// <param name="effects">Has the clock.</param>
 /// <param name="options">The options of the cache.</param>
 /// <param name="ends">Judges the signs that an instance has ended.</param>
 /// <param name="ended">Is called with each instance whose absence <see cref="Review"/> ends.</param>
-/// <param name="returned">Is called with each instance that is back after that.</param>
+/// <param name="returned">Is called with each instance that returns after it was written off.</param>
 internal sealed class Absences(
     IExtensionEffects effects,
     ClusterCacheOptions options,
@@ -16,23 +19,24 @@ internal sealed class Absences(
     Action<NodeIdentity> returned
 )
 {
+    // Limits the entries of _writtenOff and of _takenForEnded.
     private const int MaxWrittenOff = 1024;
 
-    // R25.3: it must be shorter than the hour after which the witness deletes a row.
+    // R25.3: how long a strict member waits for an instance whose witness row has expired. The witness deletes a row after an hour, so this must be less.
     private static readonly TimeSpan StrictTime = TimeSpan.FromMinutes(30);
 
     private readonly Dictionary<NodeIdentity, Absence> _absent = [];
 
-    // The silent instances that are no longer waited for. If one comes back after all, its removals were missed.
+    // The silent instances that are no longer waited for. If such an instance returns, its removals were missed.
     private readonly List<NodeIdentity> _writtenOff = [];
 
-    // R24.6: the instances whose signs of an end were believed, the oldest first. The witness may yet show that one of them runs.
+    // R24.6: the instances that are believed to have ended, the oldest first. The witness may yet show that one of them is running.
     private readonly List<NodeIdentity> _takenForEnded = [];
 
-    // Whether an absence has ended, and the memory has not been cleared for that yet because others last.
+    // Whether an absence has ended, and the clearing for it is postponed until all other absences have ended.
     private bool _hasEnded;
 
-    // R24.4: when the witness has last shown an unheard process to be running.
+    // R24.4: when the witness last showed that a process whose removals do not arrive is running.
     private long _runningAt = long.MinValue;
 
     public bool IsEmpty => _absent.Count == 0;
@@ -43,18 +47,21 @@ internal sealed class Absences(
     public NodeIdentity[] AwaitingRemoval =>
         ends.IsStrict ? [.. Instances.Where(IsSilent).OrderBy(one => one.Generation)] : [];
 
-    /// <summary>With no time to wait, a new absence would end at once and clear the memory in each step, so the witness need not show a return.</summary>
+    /// <summary>
+    /// Whether absent instances are waited for at all. If not, the witness is not asked for returns, because each new absence would end at once and clear the
+    /// memory in every step.
+    /// </summary>
     private bool Waits => ends.IsStrict || options.MaxPartitionTime != TimeSpan.Zero;
 
     /// <summary>The monotonic time, because a jump of the time of day must not end an absence early.</summary>
     private long Now => effects.Now.Ticks;
 
-    /// <param name="hasLeft">Whether it has left the cluster.</param>
-    /// <param name="seemsEnded">Whether it shows the signs of an end, which are not believed yet.</param>
+    /// <param name="hasLeft">Whether the instance has left the cluster.</param>
+    /// <param name="seemsEnded">Whether the instance shows signs of having ended, which are not believed yet.</param>
     public void Add(NodeIdentity instance, bool hasLeft, bool seemsEnded = false) =>
         _absent.TryAdd(instance, new Absence(Now, hasLeft, seemsEnded));
 
-    /// <summary>R24.4: another instance has missed this one for that long.</summary>
+    /// <summary>R24.4: adds an absence that another instance has reported, and that has lasted for <paramref name="age"/>.</summary>
     public void Adopt(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot, TimeSpan age)
     {
         if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance) && !ends.IsRemoved(instance))
@@ -74,7 +81,7 @@ internal sealed class Absences(
             .Where(one => !one.Value.HasLeft)
             .Select(one => (one.Key, TimeSpan.FromTicks(Now - one.Value.Since)));
 
-    /// <summary>The instance has ended, and its mark has dealt with what is missing of it.</summary>
+    /// <summary>Removes an instance that has ended. The handler of its mark has already cleared the memory if removals were lost.</summary>
     public void Remove(NodeIdentity instance, bool hasSaidFarewell)
     {
         _absent.Remove(instance);
@@ -164,7 +171,10 @@ internal sealed class Absences(
         return isOver;
     }
 
-    /// <summary>Another identity at its address counts too, if that sign of an end is believed. It may also be the new identity of the same process.</summary>
+    /// <summary>
+    /// Whether the instance is active again, or another identity has its address and the instance's end is believed. That identity may also belong to the
+    /// same process.
+    /// </summary>
     public bool IsBack(NodeIdentity instance, SwimSnapshot<NodeIdentity> snapshot) =>
         snapshot.StandingOf(instance) switch
         {

@@ -3,30 +3,30 @@ using System.Collections.Concurrent;
 namespace Swim.Caching;
 
 /// <summary>
-/// R21.2: says when a key expires while removals are not confirmed. Each key has its own moment within <see cref="ClusterCacheOptions.MaxStaleTime"/>,
-/// which differs between instances, so the database gets a steady load and no bursts. The memory is never scanned: the first use of a key
-/// after its moment drops it. Only <see cref="IsDue"/> may be used without the lock.
+/// R21.2: decides when a key expires while removals are not confirmed. Each key has its own expiry time in every period of
+/// <see cref="ClusterCacheOptions.MaxStaleTime"/>. The times differ between instances, so the database gets a steady load and no bursts. The memory is never
+/// scanned: the first use of a key after its expiry time drops the key. Only <see cref="IsDue"/> may be used without the lock.
 /// </summary>
-/// <param name="maxStale">That time, in ticks.</param>
+/// <param name="maxStale">The length of the period, in ticks.</param>
 internal sealed class KeyExpiry(long maxStale)
 {
-    // Clients may choose the keys, so the lists need a bound. A key that is forgotten early only expires again.
+    // Limit the number and the total length of the keys in one dictionary, because clients may choose the keys. A forgotten key only expires again.
     private const int MaxKeys = 256 * 1024;
     private const int MaxCharacters = 16 << 20;
 
-    // When each key has last expired. A time that is older than MaxStaleTime says nothing, so two generations suffice.
+    // When each key last expired. A time older than MaxStaleTime no longer matters, so a current and a previous dictionary suffice.
     private volatile ConcurrentDictionary<string, long> _current = new(StringComparer.Ordinal);
     private volatile ConcurrentDictionary<string, long> _previous = new(StringComparer.Ordinal);
     private long _currentSince;
     private int _count;
     private long _characters;
 
-    /// <summary>It makes the moments of this instance differ from those of the others. Any value keeps the bound, also if it changes.</summary>
+    /// <summary>Makes the expiry times of this instance differ from those of the others. MaxStaleTime holds with any seed, even if the seed changes.</summary>
     public uint Seed { get; set; }
 
-    /// <summary>Whether the key's moment has come since the memory was complete, and since the key has last expired.</summary>
-    /// <param name="key">The key; null for the whole memory, which has a moment too.</param>
-    /// <param name="completeAt">When the memory was complete.</param>
+    /// <summary>Whether an expiry time of the key has passed since both <paramref name="completeAt"/> and the key's last expiry.</summary>
+    /// <param name="key">The key; null for the whole memory, which has its own expiry time.</param>
+    /// <param name="completeAt">The time before which all removals are reflected in the memory.</param>
     public bool IsDue(string? key, long completeAt, long now)
     {
         var since = key is null ? completeAt : Math.Max(ExpiredAt(key), completeAt);
@@ -34,7 +34,7 @@ internal sealed class KeyExpiry(long maxStale)
         return now < since || (now + offset) / maxStale != (since + offset) / maxStale;
     }
 
-    /// <summary>The key has been dropped. A reader that sees this may use the memory at once.</summary>
+    /// <summary>Records that the key has been dropped. Call it after the drop, because a reader that sees the record may use the memory at once.</summary>
     public void Expired(string key, long now)
     {
         DropOld(now);
@@ -60,7 +60,10 @@ internal sealed class KeyExpiry(long maxStale)
     private long ExpiredAt(string key) =>
         _current.TryGetValue(key, out var time) || _previous.TryGetValue(key, out time) ? time : 0;
 
-    /// <summary>It is FNV-1a with a last mixing step. The hash of <see cref="string"/> differs in each process, so no test could be repeated.</summary>
+    /// <summary>
+    /// Returns the key's offset in the period, by FNV-1a with a last mixing step. The hash of <see cref="string"/> differs in each process, and would make
+    /// tests unrepeatable.
+    /// </summary>
     private long OffsetOf(string key)
     {
         var hash = 14695981039346656037 ^ Seed;

@@ -3,12 +3,13 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>
-/// R21.2: until when the memory may be used. It has no value that was removed before its last clearing or <see cref="ConfirmedAt"/>, so it expires
-/// <see cref="ClusterCacheOptions.MaxStaleTime"/> after that. Only <see cref="HasExpiredAt"/>, <see cref="IsDueAt"/> and <see cref="IsAwaitedAt"/> may be used without the lock.
+/// R21.2: tracks until when the memory of a cache may be used. The memory has no value that was removed before its last clearing or before
+/// <see cref="ConfirmedAt"/>, so it expires <see cref="ClusterCacheOptions.MaxStaleTime"/> after the later of those times. Only <see cref="IsAnyAbsent"/>,
+/// <see cref="HasExpiredAt"/>, <see cref="IsDueAt"/> and <see cref="IsAwaitedAt"/> may be used without the lock.
 /// </summary>
 /// <remarks>
-/// Its times are ticks since the start. They follow the monotonic clock, which stands still while a machine sleeps, so the time of sleep is
-/// added. A read compares the time of day, because after a sleep or a pause it may run before any timer.
+/// Times are ticks since the start. They follow the monotonic clock, which stands still while a machine sleeps, so the time of sleep is added. A read of the
+/// cache uses the time of day instead, because after a sleep or a pause the read may run before any timer.
 /// </remarks>
 internal sealed class Trust
 {
@@ -35,7 +36,7 @@ internal sealed class Trust
     /// <summary>The memory has no value that was loaded before this time.</summary>
     public long ClearedAt { get; private set; }
 
-    /// <summary>Since when all other instances wait for this one when they remove (R21.5); null while that is not known.</summary>
+    /// <summary>Since when all other instances wait for this instance to confirm their removals (R21.5); null while that is not known.</summary>
     public long? KnownSince
     {
         get;
@@ -48,7 +49,9 @@ internal sealed class Trust
 
     public KeyExpiry Keys { get; }
 
-    /// <summary>Whether no confirmation is to be expected soon. Keys then begin to expire at once, so that they do not all expire together.</summary>
+    /// <summary>
+    /// Whether an instance is absent, so that no confirmation can be expected soon. Keys then begin to expire at once, to spread their expiry.
+    /// </summary>
     public bool IsAnyAbsent
     {
         get => _isAnyAbsent;
@@ -58,11 +61,15 @@ internal sealed class Trust
     /// <summary>The memory has no value that was removed before this time.</summary>
     public long CompleteAt => Math.Max(ConfirmedAt, ClearedAt);
 
-    /// <summary>Whether the others still wait for this instance. They stop that once they have not heard it for the same time.</summary>
+    /// <summary>
+    /// Whether the others still wait for this instance to confirm their removals. They stop once they have not heard from it for MaxStaleTime.
+    /// </summary>
     public bool IsAwaitedAt(long timeOfDay) =>
         Math.Abs(timeOfDay - Volatile.Read(ref _awaitedAtTimeOfDay)) < _maxStale;
 
-    /// <summary>It is also true if the clock has been set far back, which the next <see cref="Publish"/> corrects.</summary>
+    /// <summary>
+    /// Whether MaxStaleTime has passed since <see cref="CompleteAt"/>. Also true if the clock was set far back, until the next <see cref="Publish"/>.
+    /// </summary>
     public bool HasExpiredAt(long timeOfDay) =>
         Math.Abs(timeOfDay - Volatile.Read(ref _completeAtTimeOfDay)) >= _maxStale;
 
@@ -78,7 +85,9 @@ internal sealed class Trust
         return Keys.IsDue(key, Volatile.Read(ref _completeAtTimeOfDay) - start, timeOfDay - start);
     }
 
-    /// <summary>The time at which something happened that the monotonic clock has measured. Before a sleep it is not known.</summary>
+    /// <summary>
+    /// Converts an age by the monotonic clock into a time of this class. Returns null if the age reaches back before the machine's last sleep.
+    /// </summary>
     public long? TimeOf(TimeSpan age) =>
         age.Ticks <= _effects.Now.Ticks - _effects.WokeAt ? Now - age.Ticks : null;
 
@@ -94,7 +103,7 @@ internal sealed class Trust
         Publish();
     }
 
-    /// <summary>Expresses its times by the time of day, as that is now.</summary>
+    /// <summary>Converts the times into times of day, and stores them for the readers that do not take the lock.</summary>
     public void Publish()
     {
         var start = _effects.Now.TimeOfDay.UtcTicks - Now;

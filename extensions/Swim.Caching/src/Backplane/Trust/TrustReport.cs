@@ -30,7 +30,7 @@ internal sealed class TrustReport(
         return memory.History.Report(Topic, memory.Metrics.IsTrusted && !isStopped, doubt, asksForRemoval);
     }
 
-    /// <param name="isComplete">Whether the cache has caught up, and hears all instances.</param>
+    /// <param name="isComplete">Whether the cache has caught up, and no instance is absent.</param>
     public void Update(bool isComplete)
     {
         var metrics = memory.Metrics;

@@ -3,15 +3,17 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>The memory of a cache with its <see cref="Trust"/>. Every removal, clearing and confirmation passes through here, and is counted.</summary>
+/// <summary>The in-process memory of a cache with its <see cref="Trust"/>. Received removals, clearings and confirmations pass through this class.</summary>
 internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptions options, ILogger logger)
 {
-    /// <summary>A cache is made after its backplane, which may get its first callbacks meanwhile if the member already runs.</summary>
+    /// <summary>
+    /// The local cache. It is a stub at first, because a cache is created after its backplane, and a running member may call back in between.
+    /// </summary>
     public ILocalCache Cache { get; set; } = new NoCache();
 
     public Trust Trust { get; } = new(options.MaxStaleTime, effects);
 
-    /// <summary>Every removal is noted here before it is applied, whether it is of this instance or of another.</summary>
+    /// <summary>The clock in which every removal is recorded before it is applied, whether this instance or another has made the removal.</summary>
     public RemovalClock Removals { get; } = new();
 
     public CacheMetrics Metrics { get; } = new(effects.Member.Meter, effects.Topic.Name);
@@ -35,7 +37,7 @@ internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptio
             }
         }
 
-        // A clearing is costly, and one at the end has the effect of all that a batch asks for.
+        // A clearing is costly, so the batch gets a single clearing at its end, which covers every request for one.
         if (clears)
         {
             Clear(ClearReason.Gap, $"{effects.View.NameOf(sender)} could not pass on all removals");
@@ -45,7 +47,7 @@ internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptio
         History.Applied += removals.Count;
     }
 
-    /// <summary>A load of the key that is under way may have begun too long ago, so it is outdated too.</summary>
+    /// <summary>Drops an expired key, and outdates any running load of the key, because that load may have begun too long ago.</summary>
     public void Expire(string key)
     {
         Removals.Note(Removal.OfKey(key));
@@ -59,7 +61,9 @@ internal sealed class TrustedMemory(IExtensionEffects effects, ClusterCacheOptio
         Cache.Confirmed(TimeSpan.FromTicks(Trust.Now - Trust.ConfirmedAt));
     }
 
-    /// <summary>Clears the memory at the end of a time in which removals may have been missed, which makes up for all of them.</summary>
+    /// <summary>
+    /// Clears the memory after a period in which removals may have been missed, and confirms the present time, because the clearing covers those removals.
+    /// </summary>
     public void Recover(string why)
     {
         Clear(ClearReason.Recovered, why);

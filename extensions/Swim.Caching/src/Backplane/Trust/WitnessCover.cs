@@ -2,7 +2,10 @@ using Swim.Host;
 
 namespace Swim.Caching;
 
-/// <summary>R24.4: lets a cache trust its memory during an absence, as far as the witness shows that no unheard instance has removed anything.</summary>
+/// <summary>
+/// R24.4: lets a cache trust its memory while an instance is absent, as far as the witness shows that no unheard process has removed anything. A process is
+/// unheard if it may be running but its removals do not arrive. Each process regularly renews a row in the witness, with its count of removals.
+/// </summary>
 internal sealed class WitnessCover(
     IExtensionEffects effects,
     ClusterCacheOptions options,
@@ -10,7 +13,8 @@ internal sealed class WitnessCover(
     TrustedMemory memory
 )
 {
-    // An instance that has left renews its row while it finishes its requests, and a deployment must not prolong an absence by that.
+    // Limits how long an unheard process may renew its row and still count as merely stopping. An instance that has left renews its row while it finishes its
+    // requests, and a deployment must not prolong an absence by that.
     private static readonly TimeSpan MaxStopTime = Leaving.UsualTime * 1.5;
 
     private readonly MemberWitness _witness = MemberWitness.Of(effects.Member);
@@ -25,14 +29,21 @@ internal sealed class WitnessCover(
 
     private Trust Trust => memory.Trust;
 
-    /// <summary>A removal that waits for all instances relies on the expiry of the memories that it cannot reach (R21.5).</summary>
+    /// <summary>
+    /// Whether the witness's counts of removals are used. WaitForAllInstances forbids that, because a waiting removal relies on the expiry of the memories
+    /// that it cannot reach (R21.5).
+    /// </summary>
     private bool UsesCounts => _witness.IsPresent && !options.WaitForAllInstances;
 
-    /// <summary>Whether an absent instance renews its row, or another process has long done so out of reach, as one that has replaced it does.</summary>
+    /// <summary>
+    /// Whether a silent instance renews its row, or another unheard process, such as its replacement, has done so for longer than <see cref="MaxStopTime"/>.
+    /// </summary>
     public bool IsAnyRunning =>
         _runningSince.Any(one => absences.IsSilent(one.Key) || Trust.Now - one.Value > MaxStopTime.Ticks);
 
-    /// <param name="isStalled">Whether confirmations are late. The reads begin then, so that a lost instance's row expires soon after it is Down.</param>
+    /// <param name="isStalled">
+    /// Whether confirmations are late. Reads of the witness begin then, so that a lost instance's row expires soon after the instance is down.
+    /// </param>
     public void Step(bool isStalled)
     {
         if (_witness.IsPresent && (isStalled || !absences.IsEmpty))
@@ -50,13 +61,15 @@ internal sealed class WitnessCover(
         QuietUntil = UsesCounts && !absences.IsEmpty ? Conclude(_witness.Rows) : null;
     }
 
-    /// <summary>Has the row of an instance followed that is no longer waited for, because a failure of the database may have hidden that it runs.</summary>
+    /// <summary>
+    /// Keeps watching the row of an instance that is no longer waited for, because a database failure may have hidden that the instance is running.
+    /// </summary>
     public void WatchForReturn(NodeIdentity instance) => _witness.WatchForReturn(instance);
 
     /// <summary>
-    /// An instance has refused a catch-up, perhaps because it misses one that this instance has never known. With the name of that one, this
-    /// instance can watch its row, and need not wait until the absence is over. A strict instance always asks, because the absence must
-    /// outlast the instances that have seen it begin (R25.3).
+    /// Asks an instance that has refused a catch-up which instances are absent, because this instance may never have known them. This instance can then watch
+    /// their rows, and need not wait until the absence is over. A strict instance (see <see cref="Absences"/>) asks even without a witness, because the
+    /// absence must outlast the instances that saw it begin (R25.3).
     /// </summary>
     public void AskWhoIsAbsent(NodeIdentity other)
     {
@@ -85,7 +98,10 @@ internal sealed class WitnessCover(
         }
     }
 
-    /// <summary>Clears the memory if that is all that it takes. It also considers processes that this member has never known, because they may have joined the other side of a partition.</summary>
+    /// <summary>
+    /// Returns the value of <see cref="QuietUntil"/>, and first clears the memory if one clearing covers all missed removals. Processes that this member has
+    /// never known count too, because they may have joined the other side of a partition.
+    /// </summary>
     private long? Conclude(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
     {
         if (!absences.Instances.All(rows.ContainsKey))
@@ -120,7 +136,7 @@ internal sealed class WitnessCover(
             );
         }
 
-        // The last clearing has made up for all that the rows have shown, so no catch-up need reach back further.
+        // The last clearing covers all removals that the rows have shown, so no catch-up needs to reach back further.
         Trust.Confirm(Trust.ClearedAt);
         return unheard.Min(row => TimeOf(row.QuietUntil));
     }
