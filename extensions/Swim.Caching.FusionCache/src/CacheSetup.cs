@@ -54,7 +54,10 @@ internal sealed class CacheSetup(IFusionCacheBuilder builder)
                 : chosen;
         };
 
-    /// <summary>Returns null if the cache needs a memory of its own. That of AddClusterMemoryCache would send each removal again.</summary>
+    /// <summary>
+    /// Returns the chosen memory, or null if the cache needs its own. The memory of AddClusterMemoryCache is not used, because it would send each removal
+    /// again.
+    /// </summary>
     private static MemoryCache? Shareable(IMemoryCache? chosen) =>
         chosen switch
         {
@@ -94,17 +97,17 @@ internal sealed class CacheSetup(IFusionCacheBuilder builder)
         builder.PostSetupAction = serve + builder.PostSetupAction;
     }
 
-    /// <summary>The options are final here, and the cache has not copied them yet.</summary>
+    /// <summary>Adjusts the options and creates the memory. The options are final at this point, and the cache has not copied them yet.</summary>
     private FusionMemory CreateMemory(
         FusionBackplane backplane,
         MemoryCache? shared,
         FusionCacheOptions options
     )
     {
-        // Subscribing takes no time, and a cache that is used before it would miss messages.
+        // Subscribing takes no time, and a cache that is used before it has subscribed would miss messages.
         options.WaitForInitialBackplaneSubscribe = true;
 
-        // FusionCache takes any memory that it is given for a shared one, and would warn that keys may collide there.
+        // FusionCache assumes that any memory it is given is shared, and would warn that keys may collide.
         if (shared is null && !SharesKeysElsewhere())
         {
             options.MissingCacheKeyPrefixWarningLogLevel = LogLevel.None;

@@ -2,17 +2,18 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 
 namespace Swim.Caching;
 
-/// <content>Gives FusionCache the messages of other instances, and clears its memory when some are lost.</content>
+/// <content>Gives FusionCache the messages of other instances, and clears its memory when messages are lost.</content>
 internal sealed partial class FusionBackplane
 {
-    // The source of the messages that are made here. FusionCache ignores those that have its own id.
+    // The source id of the messages that this class creates, because FusionCache ignores messages that have the cache's own id.
     private const string OwnSource = "swim";
 
+    // Limits how far the timestamp of a tag's removal may be ahead of this instance's clock.
     private const long MaxSkew = TimeSpan.TicksPerHour;
 
     private static readonly AsyncLocal<bool> IsDeliveringTag = new();
 
-    // For the tags that share a place, the time of their latest removal.
+    // A table indexed by the hash of a tag. Each slot has the time of the latest removal of any tag with that index.
     private readonly long[] _tagTimestamps = new long[4096];
     private readonly Lock _tagLock = new();
 
@@ -51,7 +52,7 @@ internal sealed partial class FusionBackplane
                 _ = memory.HideDuringAsync(key, delivery);
             }
 
-            // The change was made during a load or its write to the second level, which have ended before it arrived.
+            // The change was made during a load or its write to the second level, and that load ended before the message arrived.
             if (Loads.HasStoredSince(key, message.Timestamp))
             {
                 memory.Drop(key);
@@ -78,7 +79,10 @@ internal sealed partial class FusionBackplane
     private Task Deliver(BackplaneMessage message) =>
         _subscription?.IncomingMessageHandlerAsync?.Invoke(message).AsTask() ?? Task.CompletedTask;
 
-    /// <summary>FusionCache keeps the time that it was told last. An older one, as from a catch-up, would make removed entries valid again.</summary>
+    /// <summary>
+    /// Tells FusionCache when a tag was removed, but never an older time than before. FusionCache keeps the time that it was told last, so an older time, as
+    /// from a catch-up, would make removed entries valid again.
+    /// </summary>
     private void DeliverTag(string key, string source, long timestamp)
     {
         // A time far ahead would make every entry invalid until then.
@@ -101,8 +105,8 @@ internal sealed partial class FusionBackplane
     }
 
     /// <summary>
-    /// FusionCache tells its backplane of its own Clear or RemoveByTag only later, after the second level. An earlier message that arrived
-    /// in between would undo the call, so its time is noted when it reaches the memory. Deliveries and loads store tags too.
+    /// Records the time of this instance's own Clear or RemoveByTag as soon as the call reaches the memory. FusionCache tells the backplane only after
+    /// writing the second level, and an older message that arrived in between would undo the call. Tags stored by deliveries and loads are ignored.
     /// </summary>
     private void NoteStoredTag(string key)
     {

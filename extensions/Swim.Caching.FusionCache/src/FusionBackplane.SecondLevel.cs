@@ -18,7 +18,9 @@ internal sealed partial class FusionBackplane
 
     private volatile bool _hasFetchFailed;
 
-    /// <summary>R21.6: FusionCache writes the value of an outdated load to the second level, so it is taken out again, with its copies.</summary>
+    /// <summary>
+    /// R21.6: removes a key from the second level and from all memories, because FusionCache has written the value of an outdated load there.
+    /// </summary>
     private void Repair(string key)
     {
         if (_cache is { HasDistributedCache: true } cache)
@@ -46,8 +48,8 @@ internal sealed partial class FusionBackplane
     }
 
     /// <summary>
-    /// FusionCache reads the times of the last calls of Clear once, and then relies on messages. If one was lost, it would take all
-    /// that the second level has from before for valid.
+    /// Reads the times of the last calls of Clear from the second level again. FusionCache reads them once, and then relies on messages. After a lost
+    /// message, FusionCache would treat the cleared entries of the second level as valid.
     /// </summary>
     private void FetchClearings()
     {

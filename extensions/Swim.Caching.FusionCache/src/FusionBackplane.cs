@@ -7,8 +7,8 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 namespace Swim.Caching;
 
 /// <summary>
-/// Connects one FusionCache to its <see cref="Backplane"/>. It exists before the cache, which may be built at its first use. This file sends
-/// the messages.
+/// Connects one FusionCache to its <see cref="Backplane"/>. This object exists before the cache, which may be built at its first use. This file sends the
+/// messages. A load gets a key's value from a factory or from the second level, which is the distributed cache that all instances share.
 /// </summary>
 internal sealed partial class FusionBackplane(Backplane backplane)
     : IFusionCacheBackplane,
@@ -41,12 +41,12 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         return _memory;
     }
 
-    /// <summary>Takes the cache when it has been built.</summary>
+    /// <summary>Stores the cache once it has been built, and warns if its default options send no messages.</summary>
     public void Serve(IFusionCache cache)
     {
         _cache = cache;
 
-        // FusionCache itself advises this where there is no second level.
+        // FusionCache itself advises this option for a cache without a second level.
         if (cache.DefaultEntryOptions.SkipBackplaneNotifications)
         {
             CacheLog.StaysLocal(backplane.Logger, backplane.Topic);
@@ -90,7 +90,7 @@ internal sealed partial class FusionBackplane(Backplane backplane)
 
         if (message.Action == BackplaneMessageAction.EntrySet && LoadOf(key, message.Timestamp) is { } load)
         {
-            // R21.1: without a second level, the others could only drop their copies, and their next loads would drop this one.
+            // R21.1: without a second level, other instances could only drop their copies, and their next loads would drop this instance's copy.
             if (_memory!.HasSecondLevel() || IsForcedRefresh(options))
             {
                 Announce(load, message);
@@ -123,9 +123,9 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         options.SkipMemoryCacheRead || _cache is { DefaultEntryOptions.SkipBackplaneNotifications: true };
 
     /// <summary>
-    /// FusionCache sends the same message for a load as for a Set, and the time of a Set can fall into a load. Without a second level, mistaking
-    /// that Set for the load would lose it, so the caller's flow decides. With one, the time decides, because FusionCache repeats a failed
-    /// write and its message in another flow.
+    /// Returns the load that caused a message, or null if a Set caused it. FusionCache sends the same message for both, and a Set can happen during a load.
+    /// Without a second level, mistaking that Set for the load would lose the change, so the caller's async flow decides. With a second level, the timestamp
+    /// decides, because FusionCache repeats a failed write and its message in another flow.
     /// </summary>
     private Load? LoadOf(string key, long timestamp) =>
         !_memory!.HasSecondLevel() ? Loads.EndedInThisFlow(key, timestamp)
@@ -133,11 +133,11 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         : Loads.EndedAround(key, timestamp);
 
     /// <summary>
-    /// A load changes nothing at the source. So its message concerns only the copies, and does not outdate the loads of other instances.
+    /// Tells the other instances of a load. A load changes nothing at the source, so the message affects only their copies, and does not outdate their loads.
     /// </summary>
     private void Announce(Load load, BackplaneMessage message)
     {
-        // A removal is noted before it looks at this time, so either this sees the removal, or the removal sees this time.
+        // A removal is recorded before its handler reads WrittenTimestamp, so either this method sees the removal, or the handler sees the timestamp.
         load.WrittenTimestamp = FusionMessages.Now;
         Interlocked.MemoryBarrier();
 
@@ -173,7 +173,7 @@ internal sealed partial class FusionBackplane(Backplane backplane)
         }
         else if (!_memory.HasSecondLevel() && Loads.HasStoredSince(key, message.Timestamp))
         {
-            // FusionCache tells of a change in the background, so a load that it has overtaken may have ended meanwhile.
+            // FusionCache reports a change in the background, so a load that began before the change may have stored its old value meanwhile.
             _memory.Drop(key);
         }
     }

@@ -4,13 +4,13 @@ using Microsoft.Extensions.Caching.Memory;
 namespace Swim.Caching;
 
 /// <summary>
-/// The memory that FusionCache is given. It expires with the backplane's trust (R21.2), and keeps no value that was removed while it was
-/// loaded (R21.1).
+/// The memory that FusionCache is given. Its entries expire when the backplane cannot be sure that all removals arrive (R21.2). It keeps no value that was
+/// removed while it was loaded (R21.1).
 /// </summary>
 /// <param name="backplane">The backplane of the cache.</param>
 /// <param name="loads">The loads of the cache.</param>
-/// <param name="shared">A memory that others may use too; null for one of its own.</param>
-/// <param name="tagPrefix">How the keys begin under which FusionCache keeps the time at which a tag was removed.</param>
+/// <param name="shared">A memory that other caches may use too; null to create a private memory.</param>
+/// <param name="tagPrefix">The prefix of the keys under which FusionCache stores the time of a tag's removal.</param>
 internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache? shared, string tagPrefix)
     : IMemoryCache
 {
@@ -22,11 +22,11 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
     // The entries that FusionCache is replacing with the value of the second level. They have the old value until then.
     private readonly ConcurrentDictionary<string, Task> _updates = new();
 
-    // TryGet reads the second level without a lock, so only its miss here tells when it began.
+    // The last miss of this async flow. TryGet reads the second level without a lock, so only its miss in the memory shows when that read began.
     private readonly AsyncLocal<Miss?> _lastMiss = new();
     private readonly RecentTime _recent = new(backplane);
 
-    /// <summary>The cache can get and lose its second level at any time.</summary>
+    /// <summary>Returns whether the cache has a second level, which can be added or removed at any time.</summary>
     public Func<bool> HasSecondLevel { get; set; } = () => false;
 
     /// <summary>Is called with the key of a tag before its time is stored.</summary>
@@ -80,7 +80,7 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
     /// <summary>Removes the copy of a value, and leaves a load of its key valid.</summary>
     public void Drop(string key) => _guarded.Remove(key);
 
-    /// <summary>Keeps readers from an entry until its update has ended, and drops it if that fails.</summary>
+    /// <summary>Hides an entry from readers until its update has ended, and drops the entry if the update fails.</summary>
     public async Task HideDuringAsync(string key, Task update)
     {
         _updates[key] = update;
@@ -105,7 +105,7 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
         }
     }
 
-    /// <summary>Without a second level, the memory has the only record that a tag was removed.</summary>
+    /// <summary>Whether the entry is the only record that a tag was removed, which is so without a second level.</summary>
     private bool IsOnlyRecord(string key) => IsTag(key) && !HasSecondLevel();
 
     private bool TryStore(string key, ICacheEntry entry)
@@ -162,7 +162,7 @@ internal sealed class FusionMemory(Backplane backplane, Loads loads, MemoryCache
 
         public TimeSpan Length => backplane.Options.MaxStaleTime / 2;
 
-        /// <summary>A time of that clock from at least <see cref="Length"/> ago.</summary>
+        /// <summary>Returns a time of the <see cref="RemovalClock"/> from at least <see cref="Length"/> ago.</summary>
         public long Start()
         {
             lock (_lock)

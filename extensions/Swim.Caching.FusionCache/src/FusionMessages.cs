@@ -10,7 +10,7 @@ internal static class FusionMessages
     // The action, the timestamp, and the hash of the channel.
     private const int HeaderSize = 1 + sizeof(long) + sizeof(ulong);
 
-    /// <summary>The time in FusionCache's timestamps, which follow no <see cref="TimeProvider"/>.</summary>
+    /// <summary>The current time in the form of FusionCache's timestamps, which always use the system clock.</summary>
     public static long Now => TimeProvider.System.GetUtcNow().UtcTicks;
 
     public static Removal Write(RemovalKind kind, BackplaneMessage message, ulong channel)

@@ -80,7 +80,7 @@ internal sealed class KeyLocker : IFusionCacheMemoryLocker
         }
     }
 
-    /// <summary>A semaphore holds nothing to release, unless its wait handle was used.</summary>
+    /// <summary>Does nothing, because a semaphore needs no disposal unless its wait handle was used.</summary>
     public void Dispose() { }
 
     private Gate Join(string key)
@@ -108,7 +108,7 @@ internal sealed class KeyLocker : IFusionCacheMemoryLocker
 
     private sealed class Gate() : SemaphoreSlim(1, 1)
     {
-        /// <summary>The callers that hold it or wait for it.</summary>
+        /// <summary>The number of callers that hold the semaphore or wait for it.</summary>
         public int Users { get; set; }
     }
 }

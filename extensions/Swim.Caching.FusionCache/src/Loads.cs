@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Swim.Caching;
 
-/// <summary>The time in which FusionCache gets the value of a key from the second level or from a factory.</summary>
+/// <summary>One load, in which FusionCache gets the value of a key from a factory or from the second level (the distributed cache).</summary>
 /// <param name="key">The key, with the cache's prefix.</param>
-/// <param name="began">The time of the <see cref="RemovalClock"/> at its start.</param>
+/// <param name="began">The time of the <see cref="RemovalClock"/> at the start of the load.</param>
 internal sealed class Load(string key, long began)
 {
     private volatile bool _isOvertaken;
@@ -17,10 +17,10 @@ internal sealed class Load(string key, long began)
 
     public long EndTimestamp { get; set; }
 
-    /// <summary>When FusionCache announced the value, which it does after it has written that to the second level; 0 before.</summary>
+    /// <summary>When FusionCache announced the value, which follows the write to the second level; 0 until then.</summary>
     public long WrittenTimestamp { get; set; }
 
-    /// <summary>The load that ended before this one, and has the same place in <see cref="Loads"/>.</summary>
+    /// <summary>The previous ended load in the same hash slot of <see cref="Loads"/>.</summary>
     public Load? Earlier { get; set; }
 
     /// <summary>Whether this instance has changed the key since the start.</summary>
@@ -28,7 +28,7 @@ internal sealed class Load(string key, long began)
 
     public void Overtake() => _isOvertaken = true;
 
-    /// <summary>Whether this load, which has ended, was loading that key at that time.</summary>
+    /// <summary>Whether this ended load was loading the given key at the given time.</summary>
     public bool Covers(string otherKey, long timestamp) =>
         key == otherKey && StartTimestamp <= timestamp && timestamp <= EndTimestamp;
 }
@@ -36,11 +36,12 @@ internal sealed class Load(string key, long began)
 /// <summary>The loads that are under way, and the last ones that have ended, whose messages may still come.</summary>
 internal sealed class Loads(Backplane backplane)
 {
+    // Limits the ended loads that one hash slot keeps.
     private const int MaxLoadsInPlace = 16;
 
     private readonly ConcurrentDictionary<string, Load> _running = new();
 
-    // Keys share these places, and each keeps its latest loads. One that is forgotten is announced like a change.
+    // The latest ended loads, in slots by the hash of their key. The message of a forgotten load is sent like that of a change.
     private readonly Load?[] _ended = new Load?[4096];
 
     // FusionCache releases the lock of a key synchronously, in the flow that then publishes the loaded value.
@@ -87,7 +88,10 @@ internal sealed class Loads(Backplane backplane)
                 && timestamp <= Math.Max(load.EndTimestamp, load.WrittenTimestamp)
             );
 
-    /// <summary>Takes a change that this instance has made. FusionCache may tell of it late, when a newer load has begun.</summary>
+    /// <summary>
+    /// Outdates the running load of a key that this instance has changed. A load that began after the change stays valid, because FusionCache may report a
+    /// change late.
+    /// </summary>
     public void Changed(string key, long timestamp)
     {
         if (Running(key) is { } load && load.StartTimestamp <= timestamp)

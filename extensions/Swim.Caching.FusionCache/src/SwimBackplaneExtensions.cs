@@ -78,7 +78,7 @@ public static class SwimBackplaneExtensions
         }
     }
 
-    /// <summary>Names that do not fit into the name of a message are replaced by their hash.</summary>
+    /// <summary>Returns the topic of a cache. Names that do not fit into the name of a message are replaced by their hash.</summary>
     private static string TopicOf(string name, string cacheName)
     {
         var names = cacheName == FusionCacheOptions.DefaultCacheName ? name : $"{name}/{cacheName}";
