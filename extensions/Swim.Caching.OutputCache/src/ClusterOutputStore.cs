@@ -3,14 +3,14 @@ using Microsoft.AspNetCore.OutputCaching;
 namespace Swim.Caching;
 
 /// <summary>
-/// Microsoft's memory store, with its evictions sent to the other instances. That store cannot be cleared, so a new one takes its place.
-/// All its methods complete at once.
+/// Microsoft's memory store, with its evictions sent to the other instances. Microsoft's store cannot be cleared, so a clearing replaces it by a new store.
+/// All methods of Microsoft's store complete synchronously.
 /// </summary>
 internal sealed class ClusterOutputStore(Backplane backplane, Func<IOutputCacheStore> createMemory)
     : IOutputCacheStore,
         ILocalCache
 {
-    // Checking and storing a response must be one step against an eviction.
+    // Makes checking and storing a response atomic with respect to evictions.
     private readonly Lock _lock = new();
     private volatile IOutputCacheStore _memory = createMemory();
     private bool _hasStored;

@@ -10,7 +10,7 @@ internal sealed class RenderPolicy(Backplane backplane) : IOutputCachePolicy
 {
     private static readonly AsyncLocal<Render?> Finished = new();
 
-    /// <summary>When the response that the middleware is about to store was begun, by the <see cref="RemovalClock"/>.</summary>
+    /// <summary>When the rendering of the response that the middleware is about to store began, by the <see cref="RemovalClock"/>.</summary>
     public static long? RenderBegan => Finished.Value?.Began;
 
     public ValueTask CacheRequestAsync(OutputCacheContext context, CancellationToken cancellation)
@@ -22,7 +22,9 @@ internal sealed class RenderPolicy(Backplane backplane) : IOutputCachePolicy
     public ValueTask ServeFromCacheAsync(OutputCacheContext context, CancellationToken cancellation) =>
         ValueTask.CompletedTask;
 
-    /// <summary>This method is not async, because its caller must pass <see cref="RenderBegan"/> on to the store.</summary>
+    /// <summary>
+    /// Forbids storing an outdated response. The method is not async, because its caller's flow must carry <see cref="RenderBegan"/> to the store.
+    /// </summary>
     public ValueTask ServeResponseAsync(OutputCacheContext context, CancellationToken cancellation)
     {
         backplane.ExpireIfDue(key: null);
