@@ -12,14 +12,14 @@ namespace Swim.Yarp;
 /// </summary>
 internal sealed class EarlySendPolicy : MatcherPolicy, IEndpointSelectorPolicy
 {
-    // ASP.NET Core has no event for the first poll, so the message is offered again, for five seconds.
+    // Limits the retries of the message to five seconds. Retries are needed because ASP.NET Core has no event for the first poll.
     private const int MaxAttempts = 250;
 
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(20);
 
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _replacements = [];
 
-    // The message may be forwarded first, so HomePolicy comes after this one.
+    // The message may be forwarded first, so HomePolicy comes after this policy.
     public override int Order => int.MaxValue - 3;
 
     public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) => endpoints.Any(IsOfHub);
@@ -61,7 +61,9 @@ internal sealed class EarlySendPolicy : MatcherPolicy, IEndpointSelectorPolicy
         }
     }
 
-    /// <summary>That refusal comes before the body is read, and is the only one without a content type.</summary>
+    /// <summary>
+    /// Whether the hub has refused a message before the first poll. That refusal comes before the body is read, and is the only 400 without a content type.
+    /// </summary>
     private static bool IsTooEarly(HttpResponse response) =>
         response is { StatusCode: StatusCodes.Status400BadRequest, HasStarted: false, ContentType: null };
 }

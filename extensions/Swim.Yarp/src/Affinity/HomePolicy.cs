@@ -8,7 +8,7 @@ using Microsoft.Extensions.Options;
 namespace Swim.Yarp;
 
 /// <summary>
-/// With <see cref="OwnerForwardingOptions.ForwardAfterMiddleware"/>, replaces each endpoint by one that first forwards the request to the
+/// With <see cref="OwnerForwardingOptions.ForwardAfterMiddleware"/>, wraps each endpoint so that the request is first forwarded to its home, which is the
 /// instance that has its client's state. A client could otherwise avoid this instance's middleware by naming another instance.
 /// </summary>
 internal sealed class HomePolicy(IServiceProvider services, IOptions<OwnerForwardingOptions> options)

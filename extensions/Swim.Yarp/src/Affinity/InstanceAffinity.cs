@@ -12,9 +12,9 @@ using Swim.Host;
 namespace Swim.Yarp;
 
 /// <summary>
-/// R29.8: gives clients the token of this instance, and finds the instance whose token a request has. A client shows it in one of three places.
+/// R29.8: gives clients this instance's token, and finds a request's home, which is the instance that its token names. A token travels in three ways.
 /// <list type="bullet">
-/// <item>A SignalR client gets it before the token of its connection, and repeats both in the query. It needs no cookies.</item>
+/// <item>A SignalR client gets the token as a prefix of its connection token, and repeats both in the query. The client needs no cookies.</item>
 /// <item>A browser gets a cookie for the path of Blazor's hub, because a circuit outlasts its connection.</item>
 /// <item>A client with a session in memory gets a cookie beside that of the session.</item>
 /// </list>
@@ -36,7 +36,7 @@ internal sealed class InstanceAffinity(
 
     private readonly PassedConnections _passed = new(directory);
 
-    // It is null unless sessions are in memory, because every instance can read those of a shared store.
+    // The session cookie's settings; null unless sessions are in memory, because every instance can read the sessions of a shared store.
     private readonly CookieBuilder? _session =
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(ISessionStore)) == true
         && services.GetService<IDistributedCache>() is { } store
@@ -54,7 +54,7 @@ internal sealed class InstanceAffinity(
 
     private string SessionCookie => field ??= _session!.Name + SessionSuffix;
 
-    /// <summary>Returns null if the request is to run here, because it needs no other instance that is active.</summary>
+    /// <summary>Returns the instance to which the request must go, or null if the request is to run here.</summary>
     public async ValueTask<Destination?> FindHomeAsync(HttpContext context)
     {
         var home = await FindNamedHomeAsync(context).ConfigureAwait(false);
@@ -71,8 +71,8 @@ internal sealed class InstanceAffinity(
     }
 
     /// <summary>
-    /// Answers a poll for another instance as one that has timed out, if this instance is stopping. The client then polls again through
-    /// another. An error would end its connection, and Microsoft's JavaScript client never reconnects if that happens to its first poll.
+    /// If this instance is stopping, answers a poll for another instance as if the poll had timed out. The client then polls again through another instance.
+    /// An error would end the connection, and Microsoft's JavaScript client never reconnects after an error on its first poll.
     /// </summary>
     public bool TryTurnAwayPoll(HttpContext context)
     {
@@ -97,7 +97,9 @@ internal sealed class InstanceAffinity(
         return true;
     }
 
-    /// <summary>Has a request forwarded to its instance. The client of a stopping instance should then send its next request to another.</summary>
+    /// <summary>
+    /// Forwards a request. For a negotiation, a stopping instance also closes the connection, so that the client's next request goes elsewhere.
+    /// </summary>
     public Task SendAsync(HttpContext context, Func<Task> forward)
     {
         if (!IsStopping || !IsNegotiation(context.Request))
@@ -113,7 +115,7 @@ internal sealed class InstanceAffinity(
     public static bool IsForHub(HttpRequest request) =>
         IsNegotiation(request) || HubTokenIn(request) is not null;
 
-    /// <summary>Prepares a request that runs here.</summary>
+    /// <summary>Prepares a request that runs here: strips the instance's token from the connection token, and arranges for the session's cookie.</summary>
     public void Accept(HttpContext context)
     {
         var request = context.Request;
@@ -136,8 +138,8 @@ internal sealed class InstanceAffinity(
     }
 
     /// <summary>
-    /// Makes the browser come back here when it reconnects to its circuit. The cookie has no path, so the browser uses the path of the
-    /// hub in its own URL, which a proxy may have changed on the way here. An application in the frame of another site needs SameSite=None, which only HTTPS allows.
+    /// Sets the cookie that brings the browser back here when it reconnects to its circuit. The cookie has no path, so the browser uses the hub's path in its
+    /// own URL, which a proxy may have changed. An application in the frame of another site needs SameSite=None, which only HTTPS allows.
     /// </summary>
     public void ClaimCircuit(HttpContext context)
     {
@@ -152,7 +154,9 @@ internal sealed class InstanceAffinity(
         SetCookie(context, CircuitCookie, options);
     }
 
-    /// <summary>Routing has not run yet, so a negotiation is known by the URL that every client of ASP.NET Core 3 or later uses.</summary>
+    /// <summary>
+    /// Whether a request is a SignalR negotiation. Routing has not run yet, so the test is the URL that every client of ASP.NET Core 3 or later uses.
+    /// </summary>
     private static bool IsNegotiation(HttpRequest request) =>
         HttpMethods.IsPost(request.Method)
         && request.Path.Value?.EndsWith("/negotiate", StringComparison.OrdinalIgnoreCase) == true
@@ -232,7 +236,9 @@ internal sealed class InstanceAffinity(
             ? token
             : null;
 
-    /// <summary>A session belongs here if it has just begun, or if its instance is gone. It then continues empty under its old cookie.</summary>
+    /// <summary>
+    /// Sets this instance's cookie for a session that has just begun, or whose instance is gone. In the latter case the session continues empty.
+    /// </summary>
     private Task ClaimSession(HttpContext context)
     {
         var request = context.Request;
@@ -254,7 +260,9 @@ internal sealed class InstanceAffinity(
         return Task.CompletedTask;
     }
 
-    /// <summary>It passes by the policy for consent, because the feature that the user has asked for does not work without it.</summary>
+    /// <summary>
+    /// Sets a cookie with this instance's token. The cookie bypasses the consent policy, because the feature that the user has asked for needs it.
+    /// </summary>
     private void SetCookie(HttpContext context, string name, CookieOptions options) =>
         context.Response.Headers.Append("Set-Cookie", options.CreateCookieHeader(name, own.Text).ToString());
 }

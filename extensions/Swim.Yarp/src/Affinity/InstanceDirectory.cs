@@ -9,10 +9,10 @@ namespace Swim.Yarp;
 [SuppressMessage("Design", "CA1001", Justification = "A source without a timer has nothing to dispose.")]
 internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(effects)
 {
-    // A new instance can answer a client before gossip has brought its token here.
+    // Limits the wait for an unknown token, because a new instance can answer a client before gossip has brought its token here.
     private static readonly TimeSpan GossipTime = TimeSpan.FromSeconds(1);
 
-    // This instance can get requests before it has heard of the others.
+    // Limits that wait while the member is joining, because this instance can get requests before it has heard of the others.
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<string, NodeIdentity> _members = [];
@@ -41,7 +41,7 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
         return others.Count > 0 ? others[RandomNumberGenerator.GetInt32(others.Count)] : null;
     }
 
-    /// <summary>Returns null if no active member has the token, also after the time that news of it would take.</summary>
+    /// <summary>Returns the active member that has the token. Waits briefly for gossip about an unknown token, and then returns null.</summary>
     public async ValueTask<NodeIdentity?> FindAsync(string token, CancellationToken aborted)
     {
         var clock = Member.StopClock;

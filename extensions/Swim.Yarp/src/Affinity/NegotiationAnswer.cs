@@ -7,7 +7,7 @@ internal static class NegotiationAnswer
 {
     private static ReadOnlySpan<byte> TokenField => "\"connectionToken\":\""u8;
 
-    /// <summary>Returns the body that some work writes, which the client does not get.</summary>
+    /// <summary>Runs the delegate and returns the response body that it writes, without sending that body to the client.</summary>
     public static async Task<byte[]> CaptureAsync(HttpContext context, Func<Task> write)
     {
         var body = context.Response.Body;
@@ -26,7 +26,9 @@ internal static class NegotiationAnswer
         return written.ToArray();
     }
 
-    /// <summary>Returns null for an error, and for the answer to a client of ASP.NET Core 2, which have no token.</summary>
+    /// <summary>
+    /// Returns the offset of the connection token, or null for an answer without a token, such as an error or the answer to an ASP.NET Core 2 client.
+    /// </summary>
     public static int? StartOfToken(byte[] answer) =>
         answer.AsSpan().IndexOf(TokenField) is >= 0 and var at ? at + TokenField.Length : null;
 }

@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Yarp;
 
-/// <summary>Replaces each endpoint at which a SignalR client negotiates by one that also tells the client this instance.</summary>
+/// <summary>Wraps each endpoint at which a SignalR client negotiates, so that the answer also gives the client this instance's token.</summary>
 internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPolicy, IEndpointSelectorPolicy
 {
     // The class is not public.
@@ -17,7 +17,7 @@ internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPoli
 
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _replacements = [];
 
-    // A negotiation may be forwarded, so HomePolicy and ForwardingPolicy come after this one.
+    // A negotiation may be forwarded, so HomePolicy and ForwardingPolicy come after this policy.
     public override int Order => int.MaxValue - 2;
 
     private InstanceAffinity Affinity => field ??= services.GetRequiredService<InstanceAffinity>();

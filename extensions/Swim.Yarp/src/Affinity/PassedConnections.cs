@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 namespace Swim.Yarp;
 
 /// <summary>
-/// The connections whose negotiation a stopping instance has passed to another. A load balancer with sticky sessions sends their transports to the
-/// stopping instance too, so it forwards those until its member leaves, although it ends all other connections of hubs at once.
+/// The SignalR connections whose negotiation a stopping instance has passed to another instance. A load balancer with sticky sessions sends their transports
+/// to the stopping instance too. That instance forwards them until its member leaves, although it ends all other hub connections at once.
 /// </summary>
 internal sealed class PassedConnections(InstanceDirectory directory)
 {
@@ -14,7 +14,7 @@ internal sealed class PassedConnections(InstanceDirectory directory)
 
     private readonly ConcurrentDictionary<string, bool> _tokens = [];
 
-    /// <summary>Has a negotiation forwarded, and notes the token in its answer.</summary>
+    /// <summary>Forwards a negotiation, and records the connection token of its answer.</summary>
     public async Task PassAsync(HttpContext context, Func<Task> forward)
     {
         // A compressed answer would hide the token.
@@ -33,7 +33,7 @@ internal sealed class PassedConnections(InstanceDirectory directory)
         }
     }
 
-    /// <summary>Returns true if the request belongs to such a connection, and lets it last until the member leaves.</summary>
+    /// <summary>Returns true if the request belongs to a passed connection, and then lets the request last until the member leaves.</summary>
     public bool TryAdmit(HttpContext context)
     {
         var isPassed =

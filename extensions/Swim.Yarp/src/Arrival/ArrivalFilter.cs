@@ -14,9 +14,9 @@ namespace Swim.Yarp;
 /// <para>
 /// A request is forwarded as it arrived, and the answer is passed on as it comes, so only the middleware of the instance that runs the request
 /// has an effect on either. Where the application's pipeline is needed to find the key, that pipeline has returned before the request leaves.
-/// No permit, timeout or callback of this instance then outlasts it.
+/// No permit, timeout or callback of this instance's middleware is then still active during the forwarding.
 /// </para>
-/// <para>A request from another instance is made to look as it did there if its signature is right, and is refused otherwise.</para>
+/// <para>A request from another instance is refused unless its signature is right. It is then made to look as it did at that first instance.</para>
 /// </summary>
 internal sealed class ArrivalFilter(
     IServiceProvider services,
@@ -42,7 +42,7 @@ internal sealed class ArrivalFilter(
 
     private async Task HandleHopAsync(HttpContext context, RequestDelegate next, Hop? hop)
     {
-        // Treating it as a client's request would be wrong if the sender is an instance with an old ticket: it could be forwarded again.
+        // A bad hop header is refused. The sender may be an instance with an old ticket, and as a client's request it could be forwarded again.
         if (
             hop is null
             || issuer.SignerOf(hop.Ticket) is not { } signer

@@ -9,18 +9,18 @@ using Swim.Host;
 namespace Swim.Yarp;
 
 /// <summary>
-/// Shows the owner's middleware the client's connection in place of the one from the first instance, so that a forwarded request has exactly
-/// the rights of its client. It sets features of the request and never changes those of the connection, which requests of many clients share.
+/// Shows the owner's middleware the client's connection instead of the connection from the first instance (which forwarded the request), so that the request
+/// has exactly its client's rights. Only features of the request are set, because requests of many clients share the real connection.
 /// </summary>
 internal sealed class ConnectionSubstitute(IServiceProvider services, ForwardingTelemetry telemetry)
 {
     private readonly IMemberContext _member = services.GetMemberContext(ForwardingCluster.Of(services).Name);
 
-    // It runs the application's ConfigureHandler, which an instance that only receives requests does not need.
+    // Resolved lazily, because HopClient runs the application's ConfigureHandler, which an instance that only receives requests does not need.
     private HopClient Client => field ??= services.GetRequiredService<HopClient>();
 
     /// <param name="context">A forwarded request.</param>
-    /// <param name="hop">Its header, whose signature is right.</param>
+    /// <param name="hop">The request's hop header, whose signature has been verified.</param>
     /// <param name="connection">The client's connection; null if the first instance is of an earlier release.</param>
     /// <exception cref="CryptographicException">The client's certificate cannot be read.</exception>
     public async ValueTask ApplyAsync(HttpContext context, Hop hop, ClientConnection? connection)
@@ -75,9 +75,9 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
     }
 
     /// <summary>
-    /// R29.5: a certificate is public, so the sender must prove that it is an instance before it may name one. A signed hop proves that only if
-    /// tickets need the cluster's key. Otherwise the sender must show the same certificate with which this instance forwards. Without either
-    /// proof, the request has no certificate.
+    /// R29.5: returns the client's certificate if the sender has proved that it is an instance, and otherwise null. The proof is needed because a certificate
+    /// is public. A signed hop header is a proof only if tickets need the cluster's key. Otherwise the sender must present the same certificate with which
+    /// this instance forwards.
     /// </summary>
     private async ValueTask<X509Certificate2?> CertificateOfAsync(
         HttpContext context,
@@ -105,7 +105,7 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
         return certificate;
     }
 
-    /// <summary>A server that delays certificates can ask for one only while no body is on its way.</summary>
+    /// <summary>Returns the certificate of the sending instance. A server that delays certificates can ask for one only if the request has no body.</summary>
     private static Task<X509Certificate2?> SendersCertificateAsync(HttpContext context) =>
         context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }
             ? context.Connection.GetClientCertificateAsync(context.RequestAborted)

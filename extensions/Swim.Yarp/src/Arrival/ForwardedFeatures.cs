@@ -7,12 +7,12 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 namespace Swim.Yarp;
 
 /// <summary>
-/// The features that the application sees of a forwarded request. If a request lacks a feature, Kestrel returns that of its connection, which here
-/// is the connection from the first instance. This collection returns a copy of the client's feature instead, or nothing.
+/// The features that the application sees of a forwarded request. If a request lacks a feature, Kestrel returns the connection's feature, which here
+/// describes the connection from the forwarding instance. This collection returns a copy of the client's feature instead, or nothing.
 /// </summary>
 /// <param name="server">The server's collection, which enumerates only the features of the request itself.</param>
-/// <param name="carried">The features that the application has set on the client's connection; null if the first instance does not tell them.</param>
-/// <param name="telemetry">Is told of each feature that the application asks for in vain.</param>
+/// <param name="carried">The features that the application has set on the client's connection; null if the forwarding instance does not send them.</param>
+/// <param name="telemetry">Is told of each hidden feature that the application asks for.</param>
 internal sealed class ForwardedFeatures(
     IFeatureCollection server,
     Dictionary<string, CarriedFeature?>? carried,

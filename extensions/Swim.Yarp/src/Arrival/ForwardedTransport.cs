@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Swim.Yarp;
 
 /// <summary>
-/// The features of the transport, for one forwarded request. Kestrel's own object for them is the connection between the instances, so a cast
-/// would show the first instance's address. Its persistent state would be shared by all clients of that connection.
+/// The transport features of one forwarded request. Kestrel's own object for these features is the connection between the instances, so a cast would reveal
+/// the forwarding instance's address, and all clients of that connection would share its persistent state.
 /// </summary>
 internal sealed class ForwardedTransport(ConnectionContext connection)
     : IConnectionIdFeature,

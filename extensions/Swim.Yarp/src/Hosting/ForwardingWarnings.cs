@@ -14,7 +14,7 @@ internal sealed class ForwardingWarnings(
 {
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        // By then both the server and the member have their addresses.
+        // Once the host is serving, both the server and the member have their addresses.
         lifetime.WhenServing(Check);
         return Task.CompletedTask;
     }

@@ -11,15 +11,15 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Swim.Yarp;
 
 /// <summary>
-/// Replaces each matched endpoint that has an <see cref="OwnerKey"/> by one that first finds the owner. As part of routing, it works for
-/// attributes too, and needs no place in the application's pipeline. If the key is a route value and another instance owns it, the request
-/// usually ends here, and no later middleware sees it.
+/// Wraps each matched endpoint that has an <see cref="OwnerKey"/>, so that the key's owner is found first. As part of routing, the policy works for
+/// attributes too, and needs no place in the application's pipeline. If the key is a route value and another instance owns it, the request usually leaves the
+/// pipeline at routing, and no later middleware sees it.
 /// </summary>
 internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolicy, IEndpointSelectorPolicy
 {
     private readonly ConditionalWeakTable<Endpoint, Replacement> _replacements = [];
 
-    // Other policies reject candidates, or resolve dynamic ones, before this one.
+    // Other policies reject candidates, or resolve dynamic candidates, before this policy runs.
     public override int Order => int.MaxValue;
 
     private OwnerGate Gate => field ??= services.GetRequiredService<OwnerGate>();
@@ -53,7 +53,7 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
     }
 
     /// <summary>
-    /// The metadata that makes routing run an endpoint at once, whose class is not public, and the one that names the route in metrics.
+    /// Returns the short-circuit metadata, whose class is not public and which makes routing run an endpoint at once, and the route's metadata for metrics.
     /// </summary>
     private static EndpointMetadataCollection ShortCircuit(Endpoint endpoint)
     {
@@ -96,7 +96,9 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
                 .BeginAsync(new Destination.Owner(key.Select(context)!.Value), endpoint);
     }
 
-    /// <summary>Some endpoints of a group may lack its route value, such as the one that lists all carts. If all do, it is a mistake.</summary>
+    /// <summary>
+    /// Whether the route value's name must be a mistake. Some endpoints of a group may lack the value, such as a list of all carts, but not all endpoints.
+    /// </summary>
     private bool IsMisspelled(OwnerKey key, Endpoint endpoint)
     {
         if (key.RouteValue is not { } name || HasRouteValue(endpoint, name))
@@ -109,8 +111,8 @@ internal sealed class ForwardingPolicy(IServiceProvider services) : MatcherPolic
             || !all.Any(other => OwnerKey.Of(other)?.RouteValue == name && HasRouteValue(other, name));
     }
 
-    /// <param name="Gated">Decides after all middleware.</param>
-    /// <param name="Diverting">Gives the request back at once.</param>
+    /// <param name="Gated">The endpoint that decides after all middleware where the request runs.</param>
+    /// <param name="Diverting">The endpoint that returns the request to <see cref="ArrivalFilter"/> at once, to be forwarded.</param>
     /// <param name="RouteValue">The route value that is the key; null if only a function of the application knows the key.</param>
     private sealed record Replacement(Endpoint Gated, Endpoint? Diverting, string? RouteValue);
 

@@ -7,8 +7,8 @@ using Swim.Partitioning;
 namespace Swim.Yarp;
 
 /// <summary>
-/// Stands before each endpoint with a key, and decides whether the request runs here, goes to the owner or is refused. A forwarded request is
-/// never forwarded again, so it cannot loop: it is refused, and its first instance tries again.
+/// Runs before each endpoint with a key, and decides whether the request runs here, goes to the owner or is refused. A forwarded request is never forwarded
+/// again, so it cannot loop: it is refused, and the instance that forwarded it tries again.
 /// </summary>
 internal sealed class OwnerGate(
     IServiceProvider services,
@@ -22,15 +22,15 @@ internal sealed class OwnerGate(
 
     private readonly IOwnership _ownership = ForwardingCluster.Get<IOwnership>(services);
 
-    // These run the application's ConfigureHandler, which an instance that forwards nothing does not need.
+    // Resolved lazily, because these services run the application's ConfigureHandler, which an instance that forwards nothing does not need.
     private RequestForwarder Forwarder => field ??= services.GetRequiredService<RequestForwarder>();
     private HopClient Client => field ??= services.GetRequiredService<HopClient>();
 
     /// <summary>
-    /// Whether routing can give a request back at once, before the rest of the middleware has seen it.
+    /// Whether the request is for another owner and can leave the pipeline at routing, before the rest of the middleware has seen it.
     /// <para>
-    /// By default, an instance with a certificate of its own does not, because only its middleware can ask the client for a certificate after
-    /// the handshake. No instance does if the owner could not judge the request by the client's connection.
+    /// By default, the answer is false at an instance with its own certificate, because only its middleware can ask the client for a certificate after the
+    /// handshake. The answer is also false if the owner could not authorize the request by the client's connection.
     /// </para>
     /// </summary>
     public async ValueTask<bool> IsForAnotherAsync(HttpContext context, KeyHash key) =>
@@ -87,7 +87,9 @@ internal sealed class OwnerGate(
         (context.Items.TryGetValue(FirstEndpoint, out var first) && !local.Equals(first))
         || Endpoints.IsErrorPage(context);
 
-    /// <summary>While the key has no owner, the request waits here, because this instance may become the owner.</summary>
+    /// <summary>
+    /// Forwards the request to the key's owner. While the key has no owner, the request waits here, because this instance may become the owner.
+    /// </summary>
     private async Task DivertAsync(HttpContext context, Destination.Owner destination, RequestDelegate local)
     {
         for (var map = _ownership.Current; !map.IsMine(destination.Key); map = _ownership.Current)

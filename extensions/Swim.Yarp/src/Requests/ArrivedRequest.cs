@@ -7,8 +7,8 @@ using Microsoft.Extensions.Primitives;
 namespace Swim.Yarp;
 
 /// <summary>
-/// R29.1: a request as the server received it, before any middleware changed it. That is what the owner gets, because its own middleware runs
-/// too. It would otherwise rewrite a path twice, or take a client's false <c>X-Forwarded-For</c> for that of the trusted proxy.
+/// R29.1: a request as the server received it, before any middleware changed it. The owner gets the request in this form, because the owner's middleware runs
+/// too, and would otherwise rewrite a path twice, or mistake a client's false <c>X-Forwarded-For</c> for the trusted proxy's header.
 /// </summary>
 internal sealed class ArrivedRequest(HttpContext context)
 {
@@ -34,7 +34,7 @@ internal sealed class ArrivedRequest(HttpContext context)
 
     public int ClientPort { get; } = context.Connection.RemotePort;
 
-    /// <summary>The address and port at which it arrived; null for a Unix socket.</summary>
+    /// <summary>The address and port at which the request arrived; null for a Unix socket.</summary>
     public IPEndPoint? Local { get; } =
         context.Connection.LocalIpAddress is { } address ? new(address, context.Connection.LocalPort) : null;
 

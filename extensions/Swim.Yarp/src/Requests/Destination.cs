@@ -15,13 +15,14 @@ internal abstract record Destination
     /// <summary>The member that owns a key when an attempt is made.</summary>
     public sealed record Owner(KeyHash Key) : Destination;
 
-    /// <summary>The instance that has the state of a client, or this one once that is gone.</summary>
+    /// <summary>The instance that has the state of a client. Once that instance is gone, the request runs at this instance.</summary>
     /// <param name="IsOfSession">Whether that state is a session, and not a connection or a circuit.</param>
     public sealed record Home(NodeIdentity Instance, bool IsOfSession) : Destination
     {
         /// <summary>
-        /// A crash shows seconds before the member is declared down. Clients of hubs must reconnect then, because presence counts LeaveDelay from
-        /// that moment. A session waits, because a firewall can look like a crash, and a session that has moved never gets its data back.
+        /// Whether the instance is gone. A crash shows seconds before the member is declared down. Clients of hubs must reconnect at the crash, because
+        /// presence counts LeaveDelay from then. A session waits for the declaration, because a firewall can look like a crash, and a moved session loses its
+        /// data.
         /// </summary>
         public bool IsGone(IMemberContext member)
         {
@@ -34,9 +35,9 @@ internal abstract record Destination
 /// <summary>What one request has spent of its <see cref="OwnerForwardingOptions.RetryTimeout"/>.</summary>
 internal sealed class RetryState
 {
-    /// <summary>When its first attempt began; null before that.</summary>
+    /// <summary>When the request's first attempt began; null before that attempt.</summary>
     public long? StartedAt { get; set; }
 
-    /// <summary>How often it has waited.</summary>
+    /// <summary>How often the request has waited for another attempt.</summary>
     public int Backoffs { get; set; }
 }

@@ -5,7 +5,10 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Takes a client's request through the application's pipeline, and lets that give it back, so that <see cref="ArrivalFilter"/> forwards it.</summary>
+/// <summary>
+/// Runs a client's request through the application's pipeline. An endpoint can give the request back unanswered, so that <see cref="ArrivalFilter"/> forwards
+/// it.
+/// </summary>
 internal sealed class Diversion(HttpContext context, RequestDelegate pipeline)
 {
     private readonly IHttpResponseTrailersFeature? _trailers =
@@ -26,7 +29,7 @@ internal sealed class Diversion(HttpContext context, RequestDelegate pipeline)
     /// <summary>Whether the request has come as far as its endpoint.</summary>
     public bool HasPassedMiddleware { get; set; }
 
-    /// <summary>Runs the pipeline. If that gives the request back, the request and the response are afterwards as they were before.</summary>
+    /// <summary>Runs the pipeline. If the pipeline gives the request back, the request and the response are restored to their state on arrival.</summary>
     public async Task RunAsync()
     {
         context.Features.Set(this);
@@ -48,8 +51,8 @@ internal sealed class Diversion(HttpContext context, RequestDelegate pipeline)
     }
 
     /// <summary>
-    /// Is called in place of an endpoint. The middleware that has run so far sees an empty response with the status 421, which no cache
-    /// keeps. Whatever it still writes is dropped.
+    /// Gives the request back to be forwarded, and is called in place of an endpoint. The middleware that has run so far sees an empty response with the
+    /// status 421, which no cache keeps. Whatever that middleware still writes is dropped.
     /// </summary>
     public async Task BeginAsync(Destination destination, Endpoint? endpoint)
     {

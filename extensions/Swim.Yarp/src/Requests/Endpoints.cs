@@ -10,7 +10,7 @@ internal static class Endpoints
     /// <summary>Stands for the endpoint of a request that names its instance, and is therefore forwarded before routing.</summary>
     public static Endpoint Unrouted { get; } = new(null, null, "the state of a client");
 
-    /// <summary>An endpoint with the same route and name.</summary>
+    /// <summary>Returns a copy of the endpoint with the same route and name, and with the given handler and metadata.</summary>
     public static Endpoint With(
         this Endpoint endpoint,
         RequestDelegate handle,

@@ -9,7 +9,7 @@ namespace Swim.Yarp;
 /// <summary>The metadata of an endpoint that runs at the owner of a key.</summary>
 /// <param name="Select">Returns the key of a request; null if it has none.</param>
 /// <param name="RouteValue">The name of the route value that is the key; null if a function of the application selects it.</param>
-/// <param name="IsRequired">Whether it was set for this one endpoint, whose route must then have the value.</param>
+/// <param name="IsRequired">Whether the key was set for a single endpoint, whose route must then have the value.</param>
 internal sealed record OwnerKey(
     Func<HttpContext, KeyHash?> Select,
     string? RouteValue = null,
@@ -19,7 +19,7 @@ internal sealed record OwnerKey(
     public static OwnerKey OfRouteValue(string name, bool isRequired) =>
         new(context => In(context.Request.RouteValues, name), name, isRequired);
 
-    /// <summary>The key that a route value is; null if there is none of that name.</summary>
+    /// <summary>Returns the hash of a route value; null if there is no value of that name.</summary>
     public static KeyHash? In(RouteValueDictionary? values, string name) =>
         values?[name] is { } value
             ? HashOf(Convert.ToString(value, CultureInfo.InvariantCulture))

@@ -7,7 +7,7 @@ namespace Swim.Yarp;
 /// <summary>Writes the path and the query of a request so that the next server decodes the same path from them.</summary>
 internal static class RequestTarget
 {
-    /// <summary>Returns null if no text has that effect.</summary>
+    /// <summary>Returns the encoded path and query, or null if no encoding decodes to the same path.</summary>
     public static string? Of(HttpContext context)
     {
         var request = context.Request;

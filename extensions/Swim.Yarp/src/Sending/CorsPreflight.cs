@@ -7,7 +7,7 @@ using Swim.Host;
 namespace Swim.Yarp;
 
 /// <summary>The feature of a request that is forwarded outside the application's pipeline.</summary>
-/// <param name="Request">How it arrived.</param>
+/// <param name="Request">The request as it arrived.</param>
 /// <param name="Pipeline">All middleware of the application.</param>
 /// <param name="Endpoint">Its endpoint, whose metadata may name a policy for CORS; null to let routing find it.</param>
 internal sealed record OutsidePipeline(ArrivedRequest Request, RequestDelegate Pipeline, Endpoint? Endpoint);
@@ -16,8 +16,8 @@ internal sealed record OutsidePipeline(ArrivedRequest Request, RequestDelegate P
 /// Finds the CORS headers for Swim's own answer to a request that has left the pipeline. Without them a browser reports a network error, and
 /// hides whether the request may have run.
 /// <para>
-/// Only the application's middleware knows its policy, and a context cannot pass through that twice. So the pipeline gets the preflight that a
-/// browser would send for the request. That has no effects by the rules of HTTP, and its endpoint does nothing. This class is its response.
+/// Only the application's middleware knows the CORS policy, and a context cannot pass through the pipeline twice. So the pipeline gets the preflight that a
+/// browser would send for the request. A preflight has no effects by the rules of HTTP, and its endpoint does nothing. This class is its response.
 /// </para>
 /// </summary>
 internal sealed class CorsPreflight : HttpResponseFeature
@@ -35,7 +35,9 @@ internal sealed class CorsPreflight : HttpResponseFeature
     /// <summary>Whether a context is such a preflight, which middleware may have routed anew.</summary>
     public static bool Is(HttpContext context) => context.Features.Get<CorsPreflight>() is not null;
 
-    /// <summary>Does nothing for a request without an origin, for one within the pipeline, and if no client can get the headers.</summary>
+    /// <summary>
+    /// Adds the CORS headers to the response. Does nothing for a request without an origin or within the pipeline, or if no client can get the headers.
+    /// </summary>
     public static async Task AddHeadersAsync(HttpContext context)
     {
         if (
@@ -93,12 +95,14 @@ internal sealed class CorsPreflight : HttpResponseFeature
             },
         };
 
-        // Routing leaves an endpoint that is set already.
+        // Routing keeps an endpoint that is already set.
         context.SetEndpoint(outside.Endpoint?.With(_ => Task.CompletedTask, outside.Endpoint.Metadata));
         return context;
     }
 
-    /// <summary>An exception of the application's middleware must not take the place of the answer, which then only lacks the headers.</summary>
+    /// <summary>
+    /// Runs the preflight and ignores exceptions of the middleware, because they must not replace Swim's answer, which then only lacks the headers.
+    /// </summary>
     private async Task RunAsync(HttpContext context, RequestDelegate pipeline)
     {
         await Pool.Run(() => pipeline(context)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -7,7 +7,7 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace Swim.Yarp;
 
-/// <summary>One attempt to send a request to an owner. It writes the request for YARP, and notes how far it came.</summary>
+/// <summary>One attempt to send a request to an owner. It writes the request for YARP, and records whether the request was sent or refused.</summary>
 /// <param name="ticket">The owner's ticket.</param>
 /// <param name="connection">The client's connection; null for an owner of an earlier release, which would not read it.</param>
 internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientConnection? connection)
@@ -139,7 +139,9 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientCon
         return true;
     }
 
-    /// <summary>YARP knows which headers a proxy may pass on, but reads them only from the request, which middleware may have changed.</summary>
+    /// <summary>
+    /// Lets YARP copy the headers that a proxy may pass on. YARP reads them from the request, so the headers as they arrived are swapped in for the call.
+    /// </summary>
     private async ValueTask CopyHeadersAsync(
         HttpContext context,
         HttpRequestMessage proxyRequest,
@@ -168,8 +170,8 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientCon
     }
 
     /// <summary>
-    /// YARP sends the headers with the first byte of the body. An owner that has sent them alone has flushed them, as an event stream does,
-    /// and its client may wait for them. A read of no bytes tells whether the body is there, and takes nothing from it.
+    /// Flushes the response's headers if the body has not begun. YARP would send them only with the first byte of the body, but the client of an event stream
+    /// may wait for them. A read of zero bytes tells whether the body has begun, and consumes nothing.
     /// </summary>
     private static async ValueTask FlushIfIdleAsync(
         HttpResponse response,
@@ -185,7 +187,7 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientCon
             await response.Body.FlushAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
-        // YARP answers an exception here by clearing the response, which has started. Its own read fails alike, and it handles that.
+        // YARP would answer an exception here by clearing the response, which has started. YARP's own read fails too, and YARP handles that failure.
         await arrival.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -62,7 +62,7 @@ internal sealed class HopClient : IDisposable
                 or { ClientCertificateContext: not null }
                 or { LocalCertificateSelectionCallback: not null };
 
-    /// <summary>Whether this instance would show a certificate if it forwarded this request itself.</summary>
+    /// <summary>Whether this instance would present the given certificate if it forwarded the request itself.</summary>
     public bool Shows(X509Certificate2 certificate, HttpRequest request)
     {
         var listed = _tls.ClientCertificates ?? [];
@@ -130,7 +130,9 @@ internal sealed class HopClient : IDisposable
         }
     }
 
-    /// <summary>The owner gets the client's version of HTTP. Only an address of the options may lead to a listener that lacks it.</summary>
+    /// <summary>
+    /// Chooses the HTTP version for the owner, which is usually the client's. Only a configured Address may lead to a listener without that version.
+    /// </summary>
     private ForwarderRequestConfig ConfigOf(ArrivedRequest arrived, string address)
     {
         if (HttpProtocol.IsHttp11(arrived.Protocol) && _options.Address is null)
@@ -144,7 +146,7 @@ internal sealed class HopClient : IDisposable
     }
 
     /// <summary>
-    /// YARP's usual forwarder would log each URL, with the tokens of connections and logins in its query. This one has no log provider.
+    /// Creates a forwarder without a log provider, because YARP's usual forwarder would log each URL, with the tokens of connections and logins in its query.
     /// YARP's class is internal, and a container is the public way to get it.
     /// </summary>
     private static IHttpForwarder CreateForwarder(TimeProvider clock)

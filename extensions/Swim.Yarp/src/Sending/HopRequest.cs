@@ -4,13 +4,13 @@ using Microsoft.Extensions.Hosting;
 
 namespace Swim.Yarp;
 
-/// <summary>Replaces the stop of the application as the end of a forwarded request that would otherwise never end.</summary>
+/// <summary>A request feature whose token, instead of the application's stop, ends a forwarded request that would otherwise never end.</summary>
 internal sealed record LateStop(CancellationToken Token);
 
 /// <summary>What all attempts to forward one request have in common.</summary>
-/// <param name="Arrived">How it arrived.</param>
-/// <param name="IsOfHub">Whether it is the poll, the event stream or the WebSocket of a hub's client.</param>
-/// <param name="IsInPipeline">Whether it is forwarded in place of its endpoint, while this instance's middleware waits for the answer.</param>
+/// <param name="Arrived">The request as it arrived.</param>
+/// <param name="IsOfHub">Whether the request is the poll, the event stream or the WebSocket of a hub's client.</param>
+/// <param name="IsInPipeline">Whether the request is forwarded in place of its endpoint, while this instance's middleware waits for the answer.</param>
 internal sealed record HopRequest(
     HttpContext Context,
     ArrivedRequest Arrived,
@@ -27,10 +27,10 @@ internal sealed record HopRequest(
             && protocol.Equals("websocket", StringComparison.OrdinalIgnoreCase)
         || Context.Features.Get<IHttpExtendedConnectFeature>() is { IsExtendedConnect: true };
 
-    /// <summary>Whether it would keep this instance from stopping, because only the application at its other end closes it.</summary>
+    /// <summary>Whether the request would keep this instance from stopping, because only the application at its other end closes it.</summary>
     public bool IsEndless => IsWebSocket || IsOfHub;
 
-    /// <summary>Returns the token that ends it if it <see cref="IsEndless"/>.</summary>
+    /// <summary>Returns the token that ends the request if the request <see cref="IsEndless"/>.</summary>
     public CancellationToken StopOf(IHostApplicationLifetime lifetime) =>
         Context.Features.Get<LateStop>()?.Token ?? lifetime.ApplicationStopping;
 

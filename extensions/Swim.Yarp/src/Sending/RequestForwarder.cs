@@ -20,8 +20,8 @@ namespace Swim.Yarp;
 /// <item><see cref="OwnerDirectory"/> supplies the <see cref="HopTicket"/> of another instance, and <see cref="TicketIssuer"/> that of this one.</item>
 /// <item><see cref="OwnListeners"/> chooses one of the ticket's addresses. If there is none, or it is not allowed, the client gets 502.</item>
 /// <item><see cref="HopAttempt"/> writes and signs the request. <see cref="HopClient"/> sends it, and copies any response but a refusal to the client.</item>
-/// <item>After an <see cref="Obstacle"/>, such as a refusal or a failed connection, <see cref="RetryWaits"/> pauses before the next attempt. Only the
-/// first correction of the destination skips the pause. The client gets 503 if the request may not wait, or its body cannot be read again.</item>
+/// <item>After an <see cref="Obstacle"/>, such as a refusal or a failed connection, <see cref="RetryWaits"/> waits for a backoff. Only the first correction
+/// of the destination skips the backoff. The client gets 503 if the request may not wait, or its body cannot be read again.</item>
 /// </list>
 /// <para>These invariants hold:</para>
 /// <list type="bullet">
@@ -50,8 +50,8 @@ internal sealed class RequestForwarder(
     private NodeIdentity Self => _member.View.Snapshot!.Identity;
 
     /// <summary>
-    /// Whether an owner is known to read a <see cref="ClientConnection"/>, and to have a counterpart of the listener at which a request has
-    /// arrived. The first request for an owner waits for its ticket.
+    /// Whether the owner can authorize a request by its client's connection. The owner must read a <see cref="ClientConnection"/>, and have a counterpart of
+    /// the listener at which the request arrived. The first request for an owner waits for the owner's ticket.
     /// </summary>
     public async ValueTask<bool> CanJudgeAsync(NodeIdentity owner, ArrivedRequest arrived)
     {
@@ -125,7 +125,7 @@ internal sealed class RequestForwarder(
                 return true;
             }
 
-            // A first correction needs no pause, because it is no sign of a change that has to settle.
+            // A first correction needs no backoff, because it is no sign of a change that has to settle.
             var corrected = Correct(destination, obstacle);
             var isNews = corrected != destination && !wasCorrected;
             wasCorrected |= isNews;
@@ -164,8 +164,8 @@ internal sealed class RequestForwarder(
         };
 
     /// <summary>
-    /// The middleware of an instance that refuses may have found another key than routing did here. And a token of a client may name an
-    /// instance of another application.
+    /// Returns the destination for the next attempt. The middleware of a refusing instance may have found another key than routing did here, and a client's
+    /// token may name an instance of another application.
     /// </summary>
     private Destination Correct(Destination destination, Obstacle obstacle) =>
         (destination, obstacle) switch
@@ -178,7 +178,7 @@ internal sealed class RequestForwarder(
             _ => destination,
         };
 
-    /// <summary>Returns null if the request has been answered.</summary>
+    /// <summary>Makes one attempt. Returns the obstacle, or null if the request has been answered.</summary>
     private async Task<Obstacle?> TryAsync(HopRequest request, NodeIdentity identity)
     {
         if (identity == Self)
@@ -326,8 +326,8 @@ internal sealed class RequestForwarder(
             : null;
 
     /// <summary>
-    /// R29.6: the owner names the address that gets the client's cookies. Unless only members with the key can be owners, that address must be
-    /// within AllowedNetworks. A host name could stand for any address, so it is not.
+    /// R29.6: whether the address that an owner has named may get the client's cookies. Unless only members with the key can be owners, the address must be
+    /// within AllowedNetworks. A host name is then refused, because it could stand for any address.
     /// </summary>
     private bool MaySendTo(string address)
     {

@@ -26,9 +26,9 @@ internal sealed class RetryWaits(
     /// <summary>Notes the time of a request's first attempt.</summary>
     public long Begin(RetryState retries) => retries.StartedAt ??= clock.GetTimestamp();
 
-    /// <summary>Waits for a pause, or until the owners change. Returns false if it has answered the request with 503 instead.</summary>
-    /// <param name="retries">What it has waited so far.</param>
-    /// <param name="obstacle">Why its last attempt has failed.</param>
+    /// <summary>Waits for a backoff, or until the owners change. Returns false if the request has been answered with 503 instead.</summary>
+    /// <param name="retries">How long and how often the request has waited so far.</param>
+    /// <param name="obstacle">Why the request's last attempt has failed.</param>
     /// <param name="map">The owners at that attempt; null if they do not matter.</param>
     public async Task<bool> TryWaitAsync(
         HttpContext context,
@@ -87,7 +87,7 @@ internal sealed class RetryWaits(
         }
         catch (OperationCanceledException) when (!aborted.IsCancellationRequested)
         {
-            // The pause is over.
+            // The backoff is over.
         }
         finally
         {

@@ -108,7 +108,7 @@ internal sealed partial class ForwardingTelemetry
         LogFailed(EndpointOf(context), owner, reason);
     }
 
-    /// <summary>Says once what this instance's middleware misses of a request that is forwarded outside the pipeline.</summary>
+    /// <summary>Logs once what this instance's middleware misses of a request that is forwarded outside the pipeline.</summary>
     public void LeftPipeline(HttpContext context, bool hasPassedMiddleware)
     {
         var endpoint = EndpointOf(context);

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Swim.Yarp;
 
-/// <summary>Signs with the secret of one ticket. It reuses its hashes, because setting one up takes longer than a signature.</summary>
+/// <summary>Signs with the secret of one ticket. The HMAC objects are reused, because creating one takes longer than a signature.</summary>
 internal sealed class HopSigner(long ticket, byte[] secret)
 {
     private readonly ConcurrentQueue<IncrementalHash> _idle = [];

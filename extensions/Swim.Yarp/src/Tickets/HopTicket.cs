@@ -5,10 +5,10 @@ using System.Text.Json.Serialization;
 namespace Swim.Yarp;
 
 /// <summary>
-/// What an instance needs to forward requests to another. It gets this from that instance by a direct call, which the keys of the cluster
-/// encrypt and authenticate. The secret therefore never travels over HTTP, and appears in no tag or state.
+/// The secret and the addresses that an instance needs to forward requests to another instance, the issuer. A ticket is fetched by a direct call, which the
+/// cluster's keys encrypt and authenticate. The secret therefore never travels over HTTP, and appears in no tag or state.
 /// </summary>
-/// <param name="Id">When it was issued, in milliseconds since the issuer started. No other clock is involved.</param>
+/// <param name="Id">When the ticket was issued, in milliseconds since the issuer started. No other clock is involved.</param>
 /// <param name="Secret">The key that signs each <see cref="Hop"/>.</param>
 /// <param name="Listeners">The addresses of the issuer in its server's order, with null for each that others cannot reach.</param>
 /// <param name="Application">The name of the issuer's application.</param>
@@ -16,7 +16,7 @@ internal sealed record HopTicket(long Id, byte[] Secret, string?[] Listeners, st
 {
     public const string CallName = "swim.forwarding.ticket/1";
 
-    /// <summary>How long the issuer accepts a ticket. A member that has lost the cluster's keys can forward for no longer.</summary>
+    /// <summary>How long the issuer accepts a ticket. This also limits how long a member that has lost the cluster's keys can still forward.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     /// <summary>

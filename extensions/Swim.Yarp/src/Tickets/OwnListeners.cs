@@ -25,7 +25,7 @@ internal sealed partial class OwnListeners(
 
     public static bool IsValid(string address) => ForOthers(address, IPAddress.Loopback) is not null;
 
-    /// <summary>An address as another instance calls it; null if it cannot.</summary>
+    /// <summary>Returns the address as another instance must call it; null if no other instance can reach the address.</summary>
     /// <param name="address">An address of the server, such as <c>http://[::]:8080</c>.</param>
     /// <param name="member">The address of this member.</param>
     public static string? ForOthers(string address, IPAddress member)
@@ -48,7 +48,7 @@ internal sealed partial class OwnListeners(
     }
 
     /// <summary>Chooses among the listeners of an owner; null if none can be reached.</summary>
-    /// <param name="listeners">Those of the owner's ticket.</param>
+    /// <param name="listeners">The listeners in the owner's ticket.</param>
     /// <param name="position">The position of the listener at which the request arrived, or -1.</param>
     /// <param name="scheme">The scheme of that listener.</param>
     public static string? Choose(string?[] listeners, int position, string scheme) =>
@@ -84,7 +84,7 @@ internal sealed partial class OwnListeners(
     /// <summary>The addresses and ports of this instance's listeners, for its tickets.</summary>
     public string[] EndPoints() => [.. Addresses.Select(address => $"{EndPointOf(address)}")];
 
-    /// <summary>The address and port at which a client would have reached an owner, if it had chosen it instead of this instance; null if that is unclear.</summary>
+    /// <summary>The address and port at which the client would have reached the owner directly; null if the listeners do not correspond.</summary>
     /// <param name="arrival">The address and port at which the client has reached this instance.</param>
     /// <param name="ofOwner">The listeners in the owner's ticket.</param>
     /// <param name="owner">The address of the owner's member.</param>
@@ -94,7 +94,7 @@ internal sealed partial class OwnListeners(
             _cluster.Identity.EndPoint.Address
         ).CounterpartOf(arrival, new(Array.ConvertAll(ofOwner, IPEndPoint.Parse), owner));
 
-    /// <summary>A listener with a name has several addresses, so it counts as one for all addresses. A Unix socket gets port 0.</summary>
+    /// <summary>Parses a listener's address. A host name has several addresses, so it counts as the wildcard address. A Unix socket gets port 0.</summary>
     private static IPEndPoint EndPointOf(string address)
     {
         var parts = Form().Match(address).Groups;

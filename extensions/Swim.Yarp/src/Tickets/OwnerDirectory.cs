@@ -17,7 +17,7 @@ internal sealed class OwnerDirectory(IExtensionEffects effects, IHostEnvironment
         {
             owner = _owners.GetOrAdd(identity, new RemoteOwner(identity, Member));
 
-            // The map of owners can be older than the change that said that this one is gone.
+            // The map of owners can be older than the change that reported this member as gone.
             RemoveIfGone(identity);
         }
 

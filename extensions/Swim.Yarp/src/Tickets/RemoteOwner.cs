@@ -19,7 +19,7 @@ internal sealed class RemoteOwner(NodeIdentity identity, IMemberContext member)
     private Task<HopTicket>? _ticket;
     private long _askedAt;
 
-    /// <summary>Is cancelled when the cluster has given the instance up, so that no request waits for a machine that is gone.</summary>
+    /// <summary>Is cancelled when the instance is down, or some time after it has left, so that no request waits for a machine that is gone.</summary>
     public CancellationToken Gone => _gone.Token;
 
     /// <summary>The ticket. Requests that need a new one share one call.</summary>

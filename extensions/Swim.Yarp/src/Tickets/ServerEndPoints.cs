@@ -41,8 +41,9 @@ internal sealed record ServerEndPoints(IPEndPoint[] Listeners, IPAddress Member)
         address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     /// <summary>
-    /// Instances on one machine have other ports in the same order, and instances on several have the same ports in any order. If one has
-    /// gained a listener, as in a deployment, only a port that both have for all addresses corresponds.
+    /// Returns the other server's listener that corresponds to this position. Instances on one machine have different ports in the same order, and instances
+    /// on several machines have the same ports in any order. If the numbers of listeners differ, as in a deployment, only a port that both servers bind for
+    /// all addresses corresponds.
     /// </summary>
     private IPEndPoint? ListenerFor(int position, ServerEndPoints other)
     {

@@ -5,7 +5,7 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>R29.2: issues the tickets of this process. It needs to store none, because the secret of each follows from its id.</summary>
+/// <summary>R29.2: issues the tickets of this process. No ticket needs to be stored, because each secret is derived from the ticket's id.</summary>
 internal sealed class TicketIssuer(TimeProvider clock)
 {
     private const int RecentSigners = 256;
@@ -36,7 +36,7 @@ internal sealed class TicketIssuer(TimeProvider clock)
         return new HopTicket(id, Derive(id), listeners, application);
     }
 
-    /// <summary>What signs with the secret of a ticket; null if that has expired.</summary>
+    /// <summary>Returns the signer for a ticket's id; null if the ticket has expired.</summary>
     public HopSigner? SignerOf(long id) =>
         Now - id <= HopTicket.Lifetime.TotalMilliseconds ? Recall(id) : null;
 

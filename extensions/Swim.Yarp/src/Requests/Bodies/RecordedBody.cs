@@ -12,7 +12,7 @@ namespace Swim.Yarp;
 /// </summary>
 internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequestBodyPipeFeature
 {
-    /// <summary>So much is kept in memory.</summary>
+    /// <summary>The maximum bytes of a record that are kept in memory. A body up to this length counts as short.</summary>
     public const int ShortLength = 16 << 10;
 
     private readonly IRequestBodyPipeFeature? _pipe = context.Features.Get<IRequestBodyPipeFeature>();
@@ -30,8 +30,8 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
     public bool IsLost { get; private set; }
 
     /// <summary>
-    /// What is read on this way is recorded for an endpoint that may forward, and before routing only for a form. For all else it is the server's
-    /// own reader, which copies nothing and lets middleware look at any number of bytes without taking them.
+    /// Returns a recording reader for an endpoint that may forward, and before routing only for a form. Otherwise returns the server's own reader, which
+    /// copies nothing and lets middleware look at any number of bytes without consuming them.
     /// </summary>
     PipeReader IRequestBodyPipeFeature.Reader
     {
@@ -66,7 +66,7 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
     // An attempt to forward the request has recorded more than middleware has read.
     private bool HasUntakenRecord => _taken < Record?.Length;
 
-    // Before routing it is not known. Middleware that then reads much of a body without keeping it answers the request itself.
+    // Before routing the endpoint is unknown. Middleware that then reads much of a body without keeping it is assumed to answer the request itself.
     private bool MayBeForwarded =>
         !_isReleased
         && !IsLost
@@ -88,15 +88,15 @@ internal sealed class RecordedBody(HttpContext context) : OneWayStream, IRequest
         }
     }
 
-    /// <summary>The request runs here, so nothing more is recorded.</summary>
+    /// <summary>Stops recording, because the request runs here.</summary>
     public void Release() => _isReleased = true;
 
     /// <summary>Reads and records the rest.</summary>
     public Task RecordAllAsync() => Recorder().DrainAsync(context.RequestAborted);
 
     /// <summary>
-    /// Takes what was not recorded from middleware that has put a copy in place of the body. That must happen before the middleware returns
-    /// and disposes of its copy. One of another length is not what the client sent.
+    /// Records the body from a seekable copy that middleware has put in its place, if a part was read unrecorded. Must be called before the middleware
+    /// returns and disposes of its copy. A copy of another length is ignored, because it is not what the client sent.
     /// </summary>
     public async Task RecoverAsync()
     {

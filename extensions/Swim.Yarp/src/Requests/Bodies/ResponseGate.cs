@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Swim.Yarp;
 
 /// <summary>
-/// Stands between the application and the server's response, and passes everything on until it is closed. From then on nothing that the
-/// application writes reaches the client, and its <c>OnStarting</c> callbacks do not run, because the response will be another instance's.
+/// Wraps the server's response, and passes everything on until the gate is closed. From then on nothing that the application writes reaches the client, and
+/// the application's <c>OnStarting</c> callbacks do not run, because another instance will supply the response.
 /// </summary>
 internal sealed class ResponseGate(IFeatureCollection features)
     : IHttpResponseFeature,
@@ -59,7 +59,7 @@ internal sealed class ResponseGate(IFeatureCollection features)
 
     public void Close() => _discarding ??= new StreamResponseBodyFeature(Stream.Null);
 
-    /// <summary>Gives the response back to the server, past all that middleware has wrapped around it.</summary>
+    /// <summary>Restores the server's own response features, bypassing any wrappers of middleware.</summary>
     public void Remove()
     {
         features.Set(_response);

@@ -14,7 +14,9 @@ namespace Swim.Yarp;
 /// <param name="Fields">The value of each field, as a text; empty for a constant.</param>
 internal sealed record CarriedFeature(string Class, Dictionary<string, string?> Fields)
 {
-    /// <summary>The static field of its class that holds this very object, because applications compare such features by reference.</summary>
+    /// <summary>
+    /// The name of the static field that holds this very object, because applications compare such features by reference; null if there is none.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Constant { get; init; }
 }
@@ -36,7 +38,7 @@ internal static class CarriedFeatures
     private const string Trimming =
         "The application uses these classes itself, and a field that was removed is never read.";
 
-    // The features travel in a header, whose size the owner limits.
+    // Limits the characters of one feature's fields, because the features travel in a header, whose size the owner limits.
     private const int MaxLength = 400;
 
     private static readonly ConcurrentDictionary<Type, Dictionary<string, FieldInfo>?> PlainFields = [];
@@ -55,7 +57,7 @@ internal static class CarriedFeatures
         return own.ToDictionary(feature => $"{feature.Key}", feature => Describe(feature.Value));
     }
 
-    /// <summary>Returns null if this instance has no such class, or if the class has other fields here.</summary>
+    /// <summary>Recreates a feature from its content. Returns null if this instance has no such class, or if the class has other fields here.</summary>
     /// <param name="own">The same feature of the connection between the instances, if it has one.</param>
     public static object? Copy(Type feature, CarriedFeature carried, object? own = null)
     {
@@ -84,7 +86,7 @@ internal static class CarriedFeatures
             return null;
         }
 
-        // An equal object that cannot change may be a constant of another class.
+        // An equal immutable object is reused, because it may be a constant of another class that the application compares by reference.
         var isOwnEqual =
             own?.GetType() == type
             && fields.Count > 0
@@ -165,7 +167,9 @@ internal static class CarriedFeatures
             : null;
     }
 
-    /// <summary>Returns null unless the type is plain data. Native code does not list all fields, so no type counts as plain there.</summary>
+    /// <summary>
+    /// Returns the fields of a type, or null unless the type is plain data. No type counts as plain under Native AOT, which does not list all fields.
+    /// </summary>
     private static Dictionary<string, FieldInfo>? FindPlainFields(Type type)
     {
         const BindingFlags Declared =

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace Swim.Yarp;
 
 /// <summary>
-/// What the first instance tells the owner about the client's connection: <c>Swim-Connection: JSON SIGNATURE</c>. Without it, the owner would
+/// What the forwarding instance tells the owner about the client's connection: <c>Swim-Connection: JSON SIGNATURE</c>. Without this header, the owner would
 /// authorize the request by the connection between the two instances, which usually has more rights.
 /// </summary>
 /// <param name="Id">The id of the client's connection.</param>
@@ -24,7 +24,7 @@ internal sealed record ClientConnection(
 {
     private static readonly SignedHeader Header = new("Swim-Connection");
 
-    /// <summary>Whether an instance has sent the request to itself, to treat it once more as one of a client.</summary>
+    /// <summary>Whether an instance has sent the request to itself, to handle it once more as a client's request.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayForward { get; init; }
 

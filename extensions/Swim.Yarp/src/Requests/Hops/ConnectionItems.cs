@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Swim.Yarp;
 
 /// <summary>
-/// The items of a client's connection, for one forwarded request. Those of the connection between the instances would give the request that
-/// connection's rights, such as the flag of an internal network, or the login that Windows authentication has kept for an earlier client.
+/// The items of a client's connection, for one forwarded request. The items of the connection between the instances would give the request that connection's
+/// rights, such as the flag of an internal network, or the login that Windows authentication has kept for an earlier client.
 /// </summary>
 internal sealed class ConnectionItems : IConnectionItemsFeature
 {
-    // The items travel in a header, whose size the owner limits.
+    // Limit the number of items and the characters of each item, because the items travel in a header, whose size the owner limits.
     private const int MaxCount = 16;
     private const int MaxLength = 200;
 

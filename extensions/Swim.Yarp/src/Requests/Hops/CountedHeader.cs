@@ -4,7 +4,10 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Carries <see cref="RequestFlags"/> beside a hop: <c>Swim-Counted: KEY... SIGNATURE</c>.</summary>
+/// <summary>
+/// Carries beside a hop the <see cref="RequestFlags"/>, which name work that the forwarding instance has done and the owner must not repeat: <c>Swim-Counted:
+/// KEY... SIGNATURE</c>.
+/// </summary>
 internal static class CountedHeader
 {
     public const string Name = "Swim-Counted";

@@ -17,10 +17,13 @@ internal enum Refusal
     NotOwner,
 }
 
-/// <summary>R29.3: the header of a forwarded request: <c>Swim-Hop: TICKET SCHEME CLIENT SIGNATURE</c>.</summary>
+/// <summary>
+/// R29.3: the header of a hop, which is the transfer of a request from the first instance that received it to another instance: <c>Swim-Hop: TICKET SCHEME
+/// CLIENT SIGNATURE</c>.
+/// </summary>
 /// <param name="Ticket">The id of the <see cref="HopTicket"/> whose secret signed the header.</param>
 /// <param name="Scheme">The scheme with which the request arrived at the first instance.</param>
-/// <param name="Client">The address from which it arrived there; null if it has none, as on a Unix socket.</param>
+/// <param name="Client">The client's address at the first instance; null if the client has none, as on a Unix socket.</param>
 /// <param name="Signature">The HMAC-SHA256 of the other fields, the method, the path and the query, in hexadecimal digits.</param>
 internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, string Signature)
 {
