@@ -4,7 +4,9 @@ using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Swim.AspNetCore;
 
-/// <summary>The result of <c>MapSwim</c>. It remembers the conventions that it gets, so that their metadata is known before routing builds any endpoint.</summary>
+/// <summary>
+/// The result of <c>MapSwim</c>. Records the conventions that the application adds, so that their metadata is known before routing builds any endpoint.
+/// </summary>
 internal sealed class DashboardConventions(IEndpointConventionBuilder group, string pattern)
     : IEndpointConventionBuilder
 {
@@ -23,8 +25,8 @@ internal sealed class DashboardConventions(IEndpointConventionBuilder group, str
     }
 
     /// <summary>
-    /// Applies the conventions to a copy of the dashboard's page, after this metadata. Returns null unless they all are ASP.NET Core's own for
-    /// authorization, because any other may run code of the application.
+    /// Builds a copy of the endpoint of the dashboard's page, with the given metadata first and then the conventions. Returns null unless all conventions are
+    /// ASP.NET Core's own for authorization, because any other convention may run code of the application.
     /// </summary>
     public RouteEndpointBuilder? Preview(object metadata)
     {

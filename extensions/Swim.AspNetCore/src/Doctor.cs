@@ -3,12 +3,12 @@ using Swim.Host;
 namespace Swim.AspNetCore;
 
 /// <summary>
-/// Asks the members for their checkups. Callers at the same time share one round of questions, and its result for a few seconds, because
-/// each round makes every member open connections. Safe for threads.
+/// Asks the members for their checkups, in which each member tests its links to others and reports its problems. Concurrent callers share one round of
+/// questions, and reuse its result for two seconds, because each round makes every member open connections. Safe for threads.
 /// </summary>
 internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
 {
-    // The query names them, and has to fit into a datagram so that it reaches a member whose TCP is blocked.
+    // Limits the members that are asked. The query lists them, and must fit into a datagram so that it reaches a member whose TCP is blocked.
     private const int MaxAsked = 32;
 
     private static readonly TimeSpan Timeout = Checkup.Duration + TimeSpan.FromSeconds(3);
@@ -34,7 +34,7 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
     {
         var before = cluster.Snapshot;
 
-        // Each member tries those that follow it, so an even sample covers the most links.
+        // Each member tests its links to the members that follow it, so an evenly spaced sample covers the most links.
         List<NodeIdentity> asked = [before.Identity, .. MemberSample.Of(before, MaxAsked - 1)];
         var reports = new Dictionary<NodeIdentity, CheckupReport>();
 
@@ -54,10 +54,10 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
         catch (Exception exception)
             when (exception is SwimException or ObjectDisposedException or NotSupportedException)
         {
-            // The member has left or ended, or speaks the protocol of foca, which has no queries. All others get the finding no-report.
+            // The member has left or ended, or speaks the protocol of foca, which has no queries. The verdict then has no reports of other members.
         }
 
-        // The own hints and advice need not fit into a packet.
+        // This member's hints and advice are read directly, because a report holds only as many as fit into a packet.
         var own = reports.GetValueOrDefault(before.Identity) ?? new(0, [], []);
         reports[before.Identity] = own with
         {

@@ -6,8 +6,8 @@ namespace Swim.AspNetCore;
 /// <summary>Whether a cluster is ready for production.</summary>
 /// <param name="IsReady">Whether there is no problem.</param>
 /// <param name="Members">The active members, with the one that asked.</param>
-/// <param name="Reports">How many of them have reported.</param>
-/// <param name="LinksTried">How often one of them has tried to reach another.</param>
+/// <param name="Reports">How many members have sent a report.</param>
+/// <param name="LinksTried">How many links from one member to another were tested.</param>
 /// <param name="IsOnLoopback">Whether the member that asked has a loopback address, so that the cluster is on one machine.</param>
 /// <param name="Problems">What is wrong, with the causes before their symptoms.</param>
 /// <param name="Warnings">What the checks that are only advice have found; null from an agent of an earlier release.</param>
@@ -23,9 +23,9 @@ internal sealed record DoctorView(
 
 /// <summary>One thing that is wrong.</summary>
 /// <param name="Id">The id of a production check, the kind of a hint, or an id of the doctor, such as <c>tcp-blocked</c>.</param>
-/// <param name="At">The members that have it or have noticed it, each by its name and address.</param>
+/// <param name="At">The members that have the problem or have noticed it, each by its name and address.</param>
 /// <param name="Text">The mistake and its cure.</param>
-/// <param name="Links">The pairs that fail, if it is about the network.</param>
+/// <param name="Links">The pairs of members whose link fails, if the problem is about the network.</param>
 internal sealed record ProblemView(
     string Id,
     IReadOnlyList<string> At,
@@ -33,10 +33,10 @@ internal sealed record ProblemView(
     IReadOnlyList<FailedLinkView> Links
 );
 
-/// <summary>The addresses of a member, and of one that it cannot reach.</summary>
+/// <summary>The address of a member, and the address of another member that the first cannot reach.</summary>
 internal sealed record FailedLinkView(string From, string To);
 
-/// <summary>Turns the reports of members into a short list of problems.</summary>
+/// <summary>Turns the checkup reports of members, which list failed links and findings, into a short list of problems.</summary>
 /// <param name="snapshot">What the member that asked knows now.</param>
 /// <param name="asked">The members that were asked.</param>
 /// <param name="isJoining">Whether the member that asked still looks for its cluster.</param>
@@ -50,13 +50,14 @@ internal sealed class DoctorVerdict(
     /// <summary>The id of the problem that members are down. Only a caller who knows how many there should be can tell that they were replaced.</summary>
     public const string MemberDown = "member-down";
 
+    // Limits the members that one sentence names.
     private const int MaxNamed = 5;
     private const int MaxDownListed = 32;
     private const FailedCarriers Both = FailedCarriers.Udp | FailedCarriers.Tcp;
 
     public DoctorView View()
     {
-        // A member that was declared down or has left since the trial says nothing about firewalls.
+        // A failed link says nothing about firewalls if its target has since been declared down or has left.
         List<FailedLink> failed =
         [
             .. from report in reports
@@ -88,7 +89,7 @@ internal sealed class DoctorVerdict(
         );
     }
 
-    /// <summary>A member that is not in the cluster can say nothing about it. A hint that knows why is the better answer.</summary>
+    /// <summary>Returns a problem if this member is not in the cluster. While the member is joining, a hint that names the cause is reported instead.</summary>
     private IEnumerable<ProblemView> OwnAbsence()
     {
         var knowsWhy = reports.GetValueOrDefault(snapshot.Identity)?.Findings.Any(one => one.IsCause) == true;
@@ -101,7 +102,9 @@ internal sealed class DoctorVerdict(
         return text is null ? [] : [new("not-joined", [snapshot.Describe(snapshot.Identity)], text, [])];
     }
 
-    /// <summary>A member that answers in no way has more likely stopped than that two rules of a firewall are missing.</summary>
+    /// <summary>
+    /// Returns a problem for each member that answers neither over UDP nor over TCP, because a stopped member is likelier than two missing firewall rules.
+    /// </summary>
     private IEnumerable<ProblemView> Unreachable(IEnumerable<FailedLink> failed) =>
         from link in failed
         group link by link.To into same
@@ -113,7 +116,10 @@ internal sealed class DoctorVerdict(
             [.. same.Select(link => link.View)]
         );
 
-    /// <summary>One firewall fails many pairs, so the member that is part of the most gets one problem for all of them, and so on.</summary>
+    /// <summary>
+    /// Returns the problems of one protocol. One firewall fails many links, so the member with the most failed links gets one problem for all of them. That
+    /// repeats with the remaining links.
+    /// </summary>
     private IEnumerable<ProblemView> LinkProblems(
         IEnumerable<FailedLink> failed,
         FailedCarriers carrier,
@@ -170,7 +176,7 @@ internal sealed class DoctorVerdict(
             "The log of that member has the details, in entry 62."
         );
 
-    /// <summary>Instances have the same settings, so each id is one problem, with the text of one member that has it.</summary>
+    /// <summary>Merges the findings that have the same id into one problem, with the text of one member, because instances have the same settings.</summary>
     private IEnumerable<ProblemView> Merge(
         IEnumerable<(NodeIdentity Member, CheckupFinding Finding)> findings,
         string withoutText
@@ -214,7 +220,7 @@ internal sealed class DoctorVerdict(
             .Select(snapshot.Describe)
             .ToList();
 
-        // A member that takes no part has sent no question.
+        // A defunct member has sent no query, so it can expect no reports.
         if (silent.Count > 0 && snapshot.ConnectionState != ConnectionState.Defunct)
         {
             const string Text =
@@ -238,7 +244,7 @@ internal sealed class DoctorVerdict(
     {
         public FailedLinkView View => new($"{From.EndPoint}", $"{To.EndPoint}");
 
-        /// <summary>Whether a hint of a member says no more than this.</summary>
+        /// <summary>Whether this failed link already explains a member's finding, which is then not listed separately.</summary>
         public bool Explains(CheckupFinding finding, NodeIdentity at) =>
             finding.Id switch
             {

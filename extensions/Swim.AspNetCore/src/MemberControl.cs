@@ -7,7 +7,7 @@ namespace Swim.AspNetCore;
 /// <summary>The routes behind <c>swim tags</c>, <c>swim join</c> and <c>swim remove</c>. <see cref="Control"/> authorizes them.</summary>
 internal static class MemberControl
 {
-    /// <summary>Sets and deletes tags. They are in the body, because they may be longer than a URL.</summary>
+    /// <summary>Sets and deletes tags. The tags are in the request's body, because they may be too long for a URL.</summary>
     public static async Task ChangeTagsAsync(HttpContext context, ISwimCluster cluster)
     {
         var change = ReadChange(await Control.ReadBodyAsync(context).ConfigureAwait(false));
@@ -19,7 +19,7 @@ internal static class MemberControl
             .ConfigureAwait(false);
     }
 
-    /// <summary>Joins through the seeds in the query string, and answers when each has answered or the time is over.</summary>
+    /// <summary>Joins through the seeds in the query string, and answers when each seed has answered or the timeout has passed.</summary>
     public static async Task JoinAsync(HttpContext context, ISwimCluster cluster)
     {
         var query = context.Request.Query;

@@ -18,12 +18,12 @@ internal sealed record JoinedView(int Joined, IReadOnlyList<SeedView> Seeds);
 
 /// <summary>A seed that the member was to join through.</summary>
 /// <param name="Seed">The seed, with its port.</param>
-/// <param name="Members">The identities of the members that have answered there.</param>
-/// <param name="Error">Why none has; null if one has.</param>
+/// <param name="Members">The identities of the members that have answered at the seed.</param>
+/// <param name="Error">Why no member has answered; null if a member has answered.</param>
 internal sealed record SeedView(string Seed, IReadOnlyList<string> Members, string? Error);
 
 /// <summary>The answer to <c>POST remove</c>.</summary>
 /// <param name="Removed">The identity of the member.</param>
-/// <param name="Name">Its name; null if it has none.</param>
-/// <param name="HasLeft">Whether it had left by itself, so that nothing was changed.</param>
+/// <param name="Name">The member's name; null if it has none.</param>
+/// <param name="HasLeft">Whether the member had already left, so that nothing was changed.</param>
 internal sealed record RemovedView(string Removed, string? Name, bool HasLeft);

@@ -3,7 +3,7 @@ namespace Swim.AspNetCore;
 /// <summary>Chooses whom to ask in a cluster that is too large to ask all.</summary>
 internal static class MemberSample
 {
-    /// <summary>Returns up to that many of the other active members, evenly spaced in the order of their addresses.</summary>
+    /// <summary>Returns up to <paramref name="max"/> of the other active members, evenly spaced in the order of their addresses.</summary>
     public static IEnumerable<NodeIdentity> Of(SwimSnapshot<NodeIdentity> snapshot, int max)
     {
         var others = snapshot

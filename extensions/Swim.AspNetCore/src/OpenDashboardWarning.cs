@@ -14,13 +14,13 @@ namespace Swim.AspNetCore;
 /// <summary>
 /// Warns of a dashboard that other machines can use without authorization.
 /// <para>
-/// It needs the finished metadata of the page, with the conventions of route groups and those that were added after <c>MapSwim</c>. It must not
-/// build the application's endpoints or ask the application's provider of policies, because their code may not be ready at the start. So it
-/// judges at the first of three moments at which it knows enough: the start, the building of the routes, and a request for the dashboard.
+/// The check needs the final metadata of the page, with the conventions of route groups and those added after <c>MapSwim</c>. The check must not build the
+/// application's endpoints or ask its policy provider, because that code may not be ready at the start. So the check runs as soon as it knows enough: at the
+/// start, when the routes are built, or at a request for the dashboard.
 /// </para>
 /// <para>
-/// A server that listens only on loopback may still be behind a reverse proxy. Only a request shows that, so the first that looks
-/// forwarded is checked too.
+/// A server that listens only on loopback may still be behind a reverse proxy. Only a request shows that, so the first request that looks forwarded also
+/// triggers the check.
 /// </para>
 /// </summary>
 internal sealed partial class OpenDashboardWarning(
@@ -62,8 +62,8 @@ internal sealed partial class OpenDashboardWarning(
 
     /// <summary>Returns the builder to which the application adds its conventions.</summary>
     /// <param name="group">The dashboard's endpoints.</param>
-    /// <param name="pattern">The path of its page.</param>
-    /// <param name="isInGroup">Whether it is in a route group of the application, whose conventions only routing knows.</param>
+    /// <param name="pattern">The path of the dashboard's page.</param>
+    /// <param name="isInGroup">Whether the dashboard is in a route group of the application, whose conventions only routing knows.</param>
     public IEndpointConventionBuilder Register(
         IEndpointConventionBuilder group,
         string pattern,
@@ -78,7 +78,7 @@ internal sealed partial class OpenDashboardWarning(
         return conventions;
     }
 
-    /// <summary>Looks at a request that the dashboard is about to answer.</summary>
+    /// <summary>Notes whether a request for the dashboard has come through a proxy, and runs the check if it is due.</summary>
     public void Note(HttpRequest request)
     {
         // With its defaults nginx adds no header, but it speaks HTTP/1.0, which no browser does.
@@ -93,7 +93,10 @@ internal sealed partial class OpenDashboardWarning(
         _ = CheckAsync(isInRequest: true);
     }
 
-    /// <summary>All endpoints of a dashboard have the same conventions. The first but for the signpost is its page, which is finished when the next comes.</summary>
+    /// <summary>
+    /// Records the endpoint of the page, which is the first endpoint apart from the <see cref="Signpost"/>. Its metadata is final when routing builds the
+    /// next endpoint. One endpoint suffices, because all endpoints of a dashboard have the same conventions.
+    /// </summary>
     private void NoteEndpoint(EndpointBuilder endpoint)
     {
         if (
@@ -172,7 +175,9 @@ internal sealed partial class OpenDashboardWarning(
         void Log() => LogOpen(logger, path, addresses, rights, advice);
     }
 
-    /// <summary>The authorization middleware has created the provider at the start.</summary>
+    /// <summary>
+    /// Whether the application has its own policy provider. Resolving the provider is safe, because the authorization middleware has already created it.
+    /// </summary>
     private bool HasOwnPolicyProvider() =>
         services.GetService<IAuthorizationPolicyProvider>() is { } provider
         && provider.GetType() != typeof(DefaultAuthorizationPolicyProvider);

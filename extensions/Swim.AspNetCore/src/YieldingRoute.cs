@@ -15,8 +15,8 @@ namespace Swim.AspNetCore;
 /// gets only what the dashboard would refuse anyway, which is a POST without the control header.
 /// </para>
 /// <para>
-/// The route is mapped twice. The first endpoint has the usual order, and steps aside by a constraint. The second comes last, and answers
-/// if the application's route refuses the request after all, for example because it is for another host.
+/// The route is mapped twice. The first endpoint has the usual order, and a constraint rejects the requests that the application should get. The second
+/// endpoint comes last, and answers if the application's route refuses the request after all, for example because it is for another host.
 /// </para>
 /// </summary>
 internal sealed class YieldingRoute(string word, bool isLastResort) : IRouteConstraint
@@ -92,7 +92,9 @@ internal sealed class YieldingRoute(string word, bool isLastResort) : IRouteCons
         return hasClaim && other.Metadata.GetMetadata<YieldingRoute>() is null && Fits(other, request);
     }
 
-    /// <summary>The conventional route of a controller has the word as the required value of a parameter.</summary>
+    /// <summary>
+    /// Whether a route has the word as a literal segment, or as the required value of a parameter, as a controller's conventional route does.
+    /// </summary>
     private bool SpellsOutWord(RoutePattern pattern) =>
         pattern.RequiredValues.Values.Any(value => IsSame(value, word))
         || pattern.PathSegments.Any(segment =>
