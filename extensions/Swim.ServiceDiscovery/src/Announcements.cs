@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.ServiceDiscovery;
 
-/// <summary>One call of <c>AnnounceService</c>. Without addresses, it stands for those of the server.</summary>
+/// <summary>One call of <c>AnnounceService</c>. An announcement without addresses stands for the addresses of the server.</summary>
 internal sealed record Announcement(string Name, string[] Addresses);
 
 /// <summary>The services of this member with their addresses, which are known once the server has started.</summary>
@@ -79,7 +79,7 @@ internal sealed partial class Announcements(IServiceProvider services, string cl
             }
         }
 
-        // A gRPC port beside an API port would fail half of the ordinary calls.
+        // An HTTP/2-only (gRPC) port beside an API port is announced only under its own name, because it would fail half of the ordinary calls.
         bool IsLeftToItsName(ServerEndpoint endpoint) =>
             endpoint.RefusesHttp1
             && endpoints.Exists(other => other.Scheme == endpoint.Scheme && !other.RefusesHttp1);

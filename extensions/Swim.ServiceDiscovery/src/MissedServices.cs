@@ -8,15 +8,17 @@ namespace Swim.ServiceDiscovery;
 /// </summary>
 internal sealed partial class MissedServices(ServiceTable table, ILogger logger)
 {
-    // The names come from the application's requests, so there is no end of them.
+    // Limits the names that are remembered as logged, because the names come from the application's requests and are unbounded.
     private const int MaxLogged = 64;
+
+    // Limits the names that one log entry lists.
     private const int MaxListed = 32;
 
     private readonly Lock _lock = new();
     private readonly HashSet<string> _logged = [];
 
     /// <param name="query">What the caller asked for, with its schemes.</param>
-    /// <param name="service">The name in it.</param>
+    /// <param name="service">The name of the service in the query.</param>
     /// <param name="members">The members that have the name, but with other schemes.</param>
     public void Report(string query, string service, IReadOnlyList<ServingMember> members)
     {

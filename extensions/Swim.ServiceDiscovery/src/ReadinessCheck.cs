@@ -28,10 +28,10 @@ internal sealed class ReadinessCheck(
 
     public string Name => registration.Name;
 
-    /// <summary>Why the check keeps the instance from being ready, as the end of a sentence; null if it does not.</summary>
+    /// <summary>Why the check keeps the instance from being ready, as the end of a sentence; null if the check passes.</summary>
     public string? Failure => _failure;
 
-    /// <summary>Whether it has turned out to be the check of a member, which never counts.</summary>
+    /// <summary>Whether the check has turned out to be Swim's own health check of a member, which never affects readiness.</summary>
     public bool IsOfMember { get; private set; }
 
     public Task FirstResult => _firstResult.Task;
@@ -95,7 +95,7 @@ internal sealed class ReadinessCheck(
         }
     }
 
-    /// <summary>A check without a result has the status that its registration gives to a failure.</summary>
+    /// <summary>Returns the reason for a check that threw or timed out, or null if its registration does not make a failure unhealthy.</summary>
     private string? Failed(string reason) =>
         registration.FailureStatus == HealthStatus.Unhealthy ? reason : null;
 }

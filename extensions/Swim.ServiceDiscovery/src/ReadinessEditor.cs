@@ -7,7 +7,7 @@ internal sealed class ReadinessEditor
 {
     private readonly Lock _lock = new();
 
-    // A service can hand back the tags that it has read. Only this record tells those of an earlier edit from its own.
+    // The tags that this editor has written. An application can pass back tags that it has read, and only this set tells them from its own tags.
     private readonly HashSet<KeyValuePair<string, string>> _written = [];
 
     public TagEditor For(ReadinessTags readiness) => tags => Edit(tags, readiness);
@@ -23,7 +23,7 @@ internal sealed class ReadinessEditor
 
             if (readiness.Failing is { } failing)
             {
-                // A check can have a name such as "off", which callers would read as a denial.
+                // A check can have a name such as "off", which callers would read as "not-ready is off", that is, as ready.
                 var isUsable =
                     !tags.ContainsKey(ReadinessTags.NotReadyTag) && !ReadinessTags.IsDenial(failing);
                 Write(

@@ -34,14 +34,16 @@ internal sealed partial class ReadinessPublisher(
         return first.Failing is null ? null : _editor.For(first);
     }
 
-    /// <summary>Has the tags decided again, because a check has a new result. Any thread may call it.</summary>
+    /// <summary>Schedules a new decision on the tags, because a check has a new result. Any thread may call the method.</summary>
     public void Wake() => Effects.Post(Publish);
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Publish();
 
     public override void Stop() => Effects.Cancel(stopChecks);
 
-    /// <summary>No caller knows a member that has left. If it joins again, that change repeats the attempt.</summary>
+    /// <summary>
+    /// Updates the tags if they differ from the published tags. A member that has left publishes nothing, and repeats the attempt if it joins again.
+    /// </summary>
     private void Publish()
     {
         if (_isPublishing || View.Phase is MemberPhase.NotStarted or MemberPhase.Left or MemberPhase.Stopped)

@@ -84,7 +84,7 @@ internal sealed partial class ReadinessService(
             check.Period is { TotalDays: > 0 and <= 1 } own ? own : period;
     }
 
-    /// <summary>Names the checks that decide only because none was chosen. They may have been written for another purpose.</summary>
+    /// <summary>Logs the checks that decide readiness only because no check was selected. Those checks may have been written for another purpose.</summary>
     private void ReportUnchosenChecks()
     {
         var names = _checks.Where(check => !check.IsOfMember).Select(check => check.Name).ToList();

@@ -5,9 +5,9 @@ namespace Swim.ServiceDiscovery;
 /// <summary>
 /// The tags with which a member says that it is not ready.
 /// <para>
-/// Callers of this release read <c>not-ready</c>, and call such a member only if none is ready. Callers of earlier releases call every
-/// member that has <c>service.NAME</c>. So while another member is ready for a service, this one moves its addresses to
-/// <c>standby.NAME</c>, which they ignore. It moves them back when no other is, because those callers would otherwise lose the service.
+/// Callers of this release read <c>not-ready</c>, and call such a member only if no member is ready. Callers of earlier releases call every member that has
+/// <c>service.NAME</c>. So while another member is ready for a service, this member moves its addresses to <c>standby.NAME</c>, which earlier releases
+/// ignore. The addresses move back when no other member is ready, because those callers would otherwise lose the service.
 /// </para>
 /// </summary>
 /// <param name="Failing">The value of <c>not-ready</c>, which names the failing checks; null if the member is ready.</param>
@@ -19,9 +19,10 @@ internal sealed record ReadinessTags(string? Failing, IReadOnlyList<string> Stan
     /// <summary>Stands for <see cref="NotReadyTag"/> at a member whose application has a tag of that name.</summary>
     public const string ReservedNotReadyTag = SharedItem.ReservedPrefix + NotReadyTag;
 
+    // Limits the length of the tag's value. A longer list of checks is replaced by their number.
     private const int MaxFailingLength = 200;
 
-    // Applications had a tag not-ready before it meant anything to Swim. With one of these values it must not withdraw calls.
+    // The values of not-ready that mean "ready", because applications had such a tag before it meant anything to Swim.
     private static readonly string[] Denials = ["false", "no", "off", "0", "none", "never"];
 
     public static ReadinessTags Ready { get; } = new(null, []);
@@ -60,9 +61,9 @@ internal sealed record ReadinessTags(string? Failing, IReadOnlyList<string> Stan
     }
 
     /// <summary>Decides the tags of this member.</summary>
-    /// <param name="failing">The names of its checks that fail.</param>
-    /// <param name="services">The services that it announces.</param>
-    /// <param name="snapshot">What it knows; null before its first sync, when it must assume that others are ready.</param>
+    /// <param name="failing">The names of the member's failing checks.</param>
+    /// <param name="services">The services that the member announces.</param>
+    /// <param name="snapshot">The member's snapshot; null before its first sync, when the member must assume that others are ready.</param>
     public static ReadinessTags Of(
         IReadOnlyList<string> failing,
         IEnumerable<string> services,

@@ -57,7 +57,7 @@ internal sealed record ServerEndpoint(string Address, string? Name = null, bool 
         return endpoints;
     }
 
-    /// <summary>An address that stands for all of the machine is called at that of the member.</summary>
+    /// <summary>Replaces a wildcard host by <c>*</c>, which callers replace by the address of the member.</summary>
     private static string ToOthers(string address) =>
         address
             .Replace("://[::]:", "://*:", StringComparison.Ordinal)

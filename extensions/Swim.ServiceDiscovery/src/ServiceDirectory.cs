@@ -7,18 +7,18 @@ using Swim.Host;
 namespace Swim.ServiceDiscovery;
 
 /// <summary>
-/// Watches a running member, and tells callers where its services are. Just after the start, a name that it lacks may simply not have
-/// arrived yet, so a lookup waits, unless DNS knows the name. A name may be misspelled, and therefore each wait has a short limit.
+/// Watches a running member, and tells callers where the cluster's services are. Just after the start, a missing name may simply not have arrived yet, so a
+/// lookup waits, unless DNS knows the name. Each wait has a short timeout, because a name may be misspelled.
 /// </summary>
 internal sealed class ServiceDirectory : IDisposable
 {
-    // The member starts last. A lookup that another service awaits in its own start would otherwise wait for itself.
+    // Limits the wait for the member's start. The member starts last, so a lookup during another service's start would otherwise wait forever.
     private static readonly TimeSpan MaxWaitForStart = TimeSpan.FromSeconds(10);
 
-    // The first limit is for a seed to answer. If one has, its sync gets the same time again.
+    // Limits the wait for a seed's answer. If a seed has answered, the sync with that seed gets the same time again.
     private static readonly TimeSpan MaxWaitForJoin = TimeSpan.FromSeconds(5);
 
-    // Services that start together with this one join a moment later.
+    // Limit the wait for services that start together with this service, and join slightly later. The shorter limit applies.
     private const int LateProbePeriods = 2;
     private static readonly TimeSpan MaxWaitForLateMembers = TimeSpan.FromSeconds(2);
 
@@ -54,7 +54,7 @@ internal sealed class ServiceDirectory : IDisposable
     /// <summary>Whether the wait after the start is over, so that a name that is missing does not exist.</summary>
     public bool IsSettled => _settled.IsCancellationRequested;
 
-    /// <summary>The members that have a service, and a token that fires once they are others.</summary>
+    /// <summary>Returns the members that have a service, and a token that fires when those members change.</summary>
     /// <param name="service">The name of the service.</param>
     /// <param name="cancellationToken">Ends the wait after the start.</param>
     public async ValueTask<(IReadOnlyList<ServingMember> Members, IChangeToken Changed)> FindAsync(
@@ -105,7 +105,10 @@ internal sealed class ServiceDirectory : IDisposable
 
     public void Dispose() => _stopping.Cancel();
 
-    /// <summary>A call to an ordinary host must not wait for the cluster, because it may be part of the application's start.</summary>
+    /// <summary>
+    /// Completes <paramref name="found"/> if DNS knows the name. A call to an ordinary host must not wait for the cluster, because the call may be part of
+    /// the application's start.
+    /// </summary>
     private static async Task AskDnsAsync(string name, TaskCompletionSource found, CancellationToken stop)
     {
         try
@@ -130,7 +133,7 @@ internal sealed class ServiceDirectory : IDisposable
             {
                 Follow(watched.Event);
 
-                // A caller has the page too, so that it is still there when all instances of a service are down.
+                // An instance that only calls services has the page too, so that the page is still available when all instances of a service are down.
                 if (!_started.Task.IsCompleted)
                 {
                     Pool.Complete(_started);
@@ -141,7 +144,7 @@ internal sealed class ServiceDirectory : IDisposable
         catch (Exception exception)
             when (exception is OperationCanceledException or ObjectDisposedException or SwimStartException)
         {
-            // There is no cluster any more. What it last said holds for the work that is still in progress.
+            // The member has ended. The last known addresses stay valid for the work that is still in progress.
         }
         finally
         {
@@ -149,7 +152,7 @@ internal sealed class ServiceDirectory : IDisposable
         }
     }
 
-    /// <summary>Reads the latest snapshot and not that of the event, because the table may already be ahead of the event.</summary>
+    /// <summary>Updates the table for an event. Uses the latest snapshot and not the event's, because the table may already be ahead of the event.</summary>
     private void Follow(SwimEvent<NodeIdentity>? occurred)
     {
         using var scope = _following.EnterScope();
@@ -187,7 +190,7 @@ internal sealed class ServiceDirectory : IDisposable
     private Task WaitForJoinAsync() =>
         _cluster.WaitForTagsAsync(_stopping.Token).WaitAsync(MaxWaitForJoin, _clock);
 
-    /// <summary>The time counts from the start of the member, which may have been long before the first lookup.</summary>
+    /// <summary>Returns how much longer to wait for late members. The wait counts from the member's start, which may be long before the first lookup.</summary>
     private TimeSpan TimeForLateMembers()
     {
         if (_cluster.FindContext() is not { Options: { } options } member)

@@ -99,7 +99,9 @@ internal sealed class ServicesPage : IDashboardPage
         );
     }
 
-    /// <summary>A member that is down stays listed, because it is the answer to where a service went. One that has left or was removed does not.</summary>
+    /// <summary>
+    /// Lists the instances of all services. A member that is down stays listed, to show where a service went, unless it has left or was removed.
+    /// </summary>
     private static IEnumerable<Instance> InstancesOf(SwimSnapshot<NodeIdentity> snapshot)
     {
         var members = snapshot

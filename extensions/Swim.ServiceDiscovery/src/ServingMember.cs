@@ -1,7 +1,7 @@
 namespace Swim.ServiceDiscovery;
 
 /// <summary>A member that has a service.</summary>
-/// <param name="Addresses">Where it is called.</param>
+/// <param name="Addresses">The addresses at which the service is called.</param>
 /// <param name="IsSuspected">Whether a probe of the member failed, and it has not refuted yet.</param>
 /// <param name="IsReady">Whether its health checks pass, or it has none.</param>
 internal sealed record ServingMember(Uri[] Addresses, bool IsSuspected, bool IsReady = true)
@@ -12,7 +12,7 @@ internal sealed record ServingMember(Uri[] Addresses, bool IsSuspected, bool IsR
     /// </summary>
     public int Rank => (IsReady ? 0 : 2) + (IsSuspected ? 1 : 0);
 
-    /// <summary>Whether both are called in the same way.</summary>
+    /// <summary>Whether both members have the same rank and the same addresses.</summary>
     public static bool IsSame(ServingMember? left, ServingMember? right) =>
         left is null || right is null
             ? left == right
