@@ -27,7 +27,7 @@ module internal CrashChecks =
             && (bringsNack || not probe.Nacks.IsEmpty)
         | ValueNone -> false
 
-    /// A suspect becomes unreachable only by a probe that has failed for us and for a helper. Such a probe makes it so.
+    /// Checks that a suspect becomes unreachable exactly when a probe has failed both for this member and for a helper.
     let onlyHelpersConfirmSilence (seen: Observation<'Id>) : bool =
         let concludes =
             Observation.isConclusion seen
@@ -47,7 +47,7 @@ module internal CrashChecks =
             else
                 not (concludes && hasFailedForHelper seen (Row.record &row)))
 
-    /// A closed port makes an unreachable suspect Down, and the others are told. It changes nothing else.
+    /// Checks that a closed port makes an unreachable suspect Down and queues that update for gossip, and otherwise changes nothing.
     let closedPortsEndSuspicions (seen: Observation<'Id>) : bool =
         match seen.Event with
         | PortReportedClosed peer when seen.Before.PendingReply.IsNone ->

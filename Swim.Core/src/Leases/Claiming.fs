@@ -1,4 +1,6 @@
-/// A member without the lease follows the holder, polls the others, and claims (R22.4).
+/// R22.4: how a member obtains a lease that no member holds. The member first polls, which asks the voters whether they would grant the lease and binds no
+/// voter. If a quorum would, the member sends a claim, and each voter that grants the claim promises to grant no other member for a time. The electorate is the
+/// list of voters, and a candidate is an active member that has the job.
 module internal Swim.Core.Leases.Claiming
 
 open Swim.Core.Leases.Departures
@@ -7,17 +9,17 @@ open Swim.Core.Leases.Founder
 [<Literal>]
 let private PollPeriod = LeaseState.Second
 
-/// Each member polls this much later than the next older one, so that they seldom claim at once.
+/// Each candidate polls this much later than the next older candidate, so that two candidates seldom claim at once.
 [<Literal>]
 let private RankDelay = LeaseState.Second / 4L
 
-/// A poll that has a quorum waits this long for the others, one of which may still be ending a run.
+/// How long a poll that has a quorum waits for the remaining replies, because one of those members may still be ending a run.
 [<Literal>]
 let private PollTimeout = LeaseState.Second / 2L
 
-/// R22.2: a voter that has just gone may have promised itself to a holder of which this member knows nothing, so it still counts.
-/// That is needless if all other voters grant, because such a holder would be one of them. Only those that were gone by `goneBy` are
-/// discounted, because a voter that has gone after a claim was sent may have held the lease meanwhile, with a higher number.
+/// R22.2: whether a quorum has granted a poll or a claim. A voter that has just gone still counts, because it may have given its promise to a holder that this
+/// member does not know. That care is needless if all other voters grant, because such a holder would be one of them. In that case only the voters that were
+/// gone by `goneBy` are left out, because a voter that has gone after a claim was sent may have held the lease meanwhile, with a higher number.
 let private hasQuorumWith
     (wonWitnessVotes: int64[])
     (step: LeaseContext<'Id>)
@@ -45,9 +47,9 @@ let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: Awa
 
 /// R22.2: whether a majority may have replaced this member as a voter, and have gone only afterwards.
 ///
-/// The member would then be a quorum of an outdated electorate. Voters that were gone when it still heard a holder cannot have done that,
-/// and neither can the rest if those that grant are at least half of them. A strict member needs no such care (R25.2). After the long
-/// wait it is given up, because the member may then continue alone anyway.
+/// This member would then be a quorum of an outdated electorate. Voters that were gone while this member still heard a holder cannot have replaced it. Neither
+/// can the other voters, if at least half of them grant the poll. The result is false for a strict member (R25.2), and also after `Reconfiguring.longWait`,
+/// because the member may then continue alone anyway.
 let private mayBeOutdated (wonWitnessVotes: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     match step.Vote.Heard, step.State.Electorate with
     | Some(struct (_, heardAt)), Some electorate when
@@ -100,7 +102,8 @@ let private beginRound
 
 let private isComplete (round: Round<'Id>) : bool = round.Replies.Length = round.Asked.Length
 
-/// Members whose claims have collided try again at different times.
+/// Ends a poll or a claim and schedules the next poll. The delay depends on the member's age, so that members whose claims have collided retry at different
+/// times.
 let private endRound (step: LeaseContext<'Id>) : unit =
     let rank =
         step.Candidates
@@ -117,7 +120,7 @@ let private endRound (step: LeaseContext<'Id>) : unit =
 let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
     let round = claim.Round
 
-    // New voters are their own quorum, so all that have answered the poll must grant.
+    // A claim that founds a new electorate needs a grant from each member that it has asked, because the new voters are their own quorum.
     let isGranted =
         if claim.Founding.IsSome then
             Array.forall (hasGranted round) round.Asked
@@ -129,7 +132,7 @@ let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
         && hasGranted round step.Self
         && obj.ReferenceEquals(claim.Under, step.State.Electorate)
 
-    // A holder may have continued without a voter that granted this claim and then ended, unless that was only a moment ago.
+    // A claim must be won quickly, because a holder may otherwise have continued without a voter that granted the claim and then ended.
     let timeLeft =
         (step.Times.PromiseTime - step.Times.LeaseTime) / 2L - step.HolderNow.Since claim.SentAt
 
@@ -143,7 +146,7 @@ let private judgeClaim (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
         step.Pace <- { step.Pace with FreeSince = Some step.Now }
         endRound step
 
-        // A holder that stops may go between its successor's poll and claim. The next claim does without it, and no rival is in the way.
+        // Poll again at once if a voter, such as a stopping holder, has gone during the claim and no member has refused.
         if
             round.Asked
             |> Array.exists (fun voter -> isGone step voter && (goneAt step voter).IsAfter round.BeganAt)
@@ -169,7 +172,7 @@ let private beginClaim (step: LeaseContext<'Id>) (founding: Founding<'Id> option
     step.Role <- Role.Claiming claim
     judgeClaim step claim
 
-/// R24.7: no claim begins before the reservations at the witness allow it.
+/// R24.7: begins a claim if the reservations at the witness allow it. Otherwise asks for a read of the witness, and records why the member waits.
 let private claimIfAdmitted
     (step: LeaseContext<'Id>)
     (poll: Round<'Id>)
@@ -314,7 +317,7 @@ let private pollIfDue (step: LeaseContext<'Id>) (rank: int) : unit =
         step.Role <- Role.Polling poll
         judgePoll step poll
 
-/// How many older candidates would poll before this member; -1 for one that is gone or was the last holder.
+/// Returns how many older candidates would poll before this member, or -1 if this member is gone or was the last holder.
 let private rankOf (step: LeaseContext<'Id>) : int =
     let isRival (other: 'Id) : bool =
         not (
@@ -351,7 +354,7 @@ let private wait (step: LeaseContext<'Id>) : unit =
             pollIfDue step rank
     | _ -> ()
 
-/// Takes the reply to a poll or a claim, unless that round is over.
+/// Records a voter's reply to the current poll or claim. A reply to an earlier round is ignored.
 let takeAnswer (step: LeaseContext<'Id>) (voter: 'Id) (id: int64) (reply: Reply<'Id> option) : unit =
     let answered (round: Round<'Id>) : Round<'Id> =
         { round with Replies = struct (voter, reply) :: round.Replies }
@@ -362,11 +365,11 @@ let takeAnswer (step: LeaseContext<'Id>) (voter: 'Id) (id: int64) (reply: Reply<
         step.Role <- Role.Claiming { claim with Round = answered claim.Round }
     | _ -> ()
 
-/// Does what is due for a member that does not hold the lease.
+/// Advances a member that does not hold the lease: evaluates its open poll or claim, or begins a poll that is due.
 let proceed (step: LeaseContext<'Id>) : unit =
     noteMembers step
 
-    // Only a member that keeps polling waits for a quorum. A process that was paused has not.
+    // Restart the wait for a quorum after a pause of the process, because only time in which the member keeps polling counts.
     if step.Pace.WaitingSince.IsSome && step.Now.Since step.Pace.PolledAt > LeaseState.PauseTime then
         step.Pace <- { step.Pace with WaitingSince = None; Elders = [] }
 

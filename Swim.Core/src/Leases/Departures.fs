@@ -1,11 +1,12 @@
-/// Which members are gone, what that does to a promise, and how a false end is undone (R22.1, R22.2, R22.9).
+/// R22.1, R22.2, R22.9: tracks which members are gone, which means that they have left or that their process is believed to have ended. A voter's promise to
+/// grant the lease to no other member expires early if the holder has ended, and binds again if that belief proves wrong.
 module internal Swim.Core.Leases.Departures
 
-/// A holder whose end is forged needs a moment to notice that, or to be heard.
+/// How long a promise still binds after its holder seems to have ended. If the evidence was false, the holder needs this time to notice that, or to be heard.
 [<Literal>]
 let private TimeAfterEnd = LeaseState.Second
 
-/// When this member learned that another is on the list, or the end of time.
+/// Returns the time that the list has for a member, or `AwakeTime.Never` if the member is not on the list.
 let rec timeIn (departures: struct ('Id * AwakeTime) list) (other: 'Id) : AwakeTime =
     match departures with
     | [] -> AwakeTime.Never
@@ -21,7 +22,7 @@ let isGone (step: LeaseContext<'Id>) (other: 'Id) : bool = (goneAt step other).I
 
 let isStopping (step: LeaseContext<'Id>) (other: 'Id) : bool = List.contains other step.Roster.Stopping
 
-/// Whether a member is active without being a candidate.
+/// Whether another member is active but is no candidate, because it lacks the job or does not match the job's filter.
 let isBystander (step: LeaseContext<'Id>) (other: 'Id) : bool =
     other <> step.Self
     && not (Array.contains other step.Candidates)
@@ -29,11 +30,11 @@ let isBystander (step: LeaseContext<'Id>) (other: 'Id) : bool =
 
 let hasNoJob (step: LeaseContext<'Id>) (other: 'Id) : bool = isStopping step other || isBystander step other
 
-/// Whether no electorate is known that can still form a quorum.
+/// Whether this member knows no voter that is not gone, so that it needs a new electorate (list of voters).
 let needsFirstElectorate (step: LeaseContext<'Id>) : bool = Array.forall (isGone step) step.Voters
 
-/// Whether any member passes a test whose departure matters: voters, those that may become voters, and those that have a promise. A member
-/// may be tested twice. Each step does this several times, so it makes no list of them.
+/// Whether `isWanted` holds for any member whose departure matters: a voter, a possible voter, the last holder, or a member that has this member's promise. A
+/// member may be tested twice. The function builds no list, because each step calls it several times.
 let inline existsOfInterest (step: LeaseContext<'Id>) ([<InlineIfLambda>] isWanted: 'Id -> bool) : bool =
     let vote = step.Vote
 
@@ -50,7 +51,8 @@ let inline forEachOfInterest (step: LeaseContext<'Id>) ([<InlineIfLambda>] visit
         false)
     |> ignore
 
-/// A node can be disposed while its process continues. So a holder that has left without a release may still be ending its run.
+/// Returns when a promise stops binding, which is early if its holder has ended. A holder that has left without a release gets up to `SettleTime`, because a
+/// node can be disposed while its process is still ending a run.
 let endOf (step: LeaseContext<'Id>) (promise: Promise<'Id>) : AwakeTime =
     let endedAt = timeIn step.Roster.Ended promise.To
 
@@ -74,7 +76,8 @@ let noteLeft (step: LeaseContext<'Id>) (other: 'Id) : unit =
     if not (isIn step.Roster.Left other) then
         step.Roster <- { step.Roster with Left = struct (other, step.Now) :: step.Roster.Left }
 
-/// R22.9: remembers the voters before an end is counted. The list stays while the electorate only shrinks, because its voters may end one by one.
+/// R22.9: saves the list of voters before one of them is recorded as ended. The saved list is kept while the electorate only shrinks, because its voters may
+/// end one by one.
 let private noteFormerVoters (step: LeaseContext<'Id>) (ended: 'Id) : unit =
     let isFormer (voter: 'Id) : bool = Array.contains voter step.Roster.FormerVoters
 
@@ -85,7 +88,7 @@ let private noteFormerVoters (step: LeaseContext<'Id>) (ended: 'Id) : unit =
     then
         step.Roster <- { step.Roster with FormerVoters = step.Voters }
 
-/// Another member's report does not count against a process that this one hears. A strict member believes no end at all (R25.1).
+/// Records that a process has ended, unless this member still hears that process. A strict member records no end at all (R25.1).
 let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
     let isBelieved = not step.Surroundings.IsStrict && not (step.Is(Facts.Heard, other))
 
@@ -93,7 +96,7 @@ let noteEnded (step: LeaseContext<'Id>) (other: 'Id) : unit =
         noteFormerVoters step other
         step.Roster <- { step.Roster with Ended = struct (other, step.Now) :: step.Roster.Ended }
 
-/// R22.9: a process that was taken for ended is heard. Its lease may still run, so the promise to it binds again.
+/// R22.9: undoes the recorded end of a process that is heard again. A promise to that process binds again, because its lease may still run.
 let private revive (step: LeaseContext<'Id>) (other: 'Id) : unit =
     let others =
         step.Roster.Ended |> List.filter (fun (struct (departed, _)) -> departed <> other)
@@ -145,11 +148,11 @@ let private noteDoubted (step: LeaseContext<'Id>) : unit =
 
         step.Roster <- { step.Roster with Doubted = doubted }
 
-/// R25.2: whether membership's word is enough for this member to count another as having left.
+/// R25.2: whether this member accepts the membership protocol's report that `other` has left.
 ///
-/// A voter that has left no longer counts, so a member with an outdated electorate could become a quorum of it. A strict member therefore
-/// learns of a departure only from a message of the lease, which also brings the latest electorate that the other has known. A holder
-/// has the latest one anyway. A strict member says that it has left only after its own run has ended.
+/// A voter that has left no longer counts, so a member with an outdated electorate could become a quorum of that electorate. A strict member therefore learns
+/// of a departure only from a lease message, which also carries the latest electorate that the sender knows. A holder has the latest electorate anyway. A
+/// strict member records its own departure only after its run has ended.
 let private believesMembership (step: LeaseContext<'Id>) (other: 'Id) : bool =
     match step.Role with
     | _ when not step.Surroundings.IsStrict -> true
@@ -157,7 +160,7 @@ let private believesMembership (step: LeaseContext<'Id>) (other: 'Id) : bool =
     | Role.Holding tenure -> tenure.Until.IsAfter step.HolderNow
     | _ -> false
 
-/// Brings the lists of those that are gone or doubted in line with the facts.
+/// Updates the lists of members that have left, have ended or are suspected, from the facts of the step's input.
 let follow (step: LeaseContext<'Id>) : unit =
     if step.Vote.CutShort |> Option.exists (fun promise -> step.Now.HasReached promise.Until) then
         step.Vote <- { step.Vote with CutShort = None }

@@ -1,9 +1,11 @@
-/// R22.5: a member makes a new electorate, because there is none, none of its voters can hold the lease, or no quorum answers.
+/// R22.5: decides whether this member may found a new electorate (list of voters), because no electorate exists, none of its voters can hold the lease, or no
+/// quorum answers. A poll asks the members whether they would grant the lease. A rival is a process that may hold the lease but cannot be asked, and a stranger
+/// is an active member whose metadata has not arrived.
 module internal Swim.Core.Leases.Founder
 
 open Swim.Core.Leases.Departures
 
-/// After a partition, a rival is active for a moment before its present offer has arrived.
+/// How long a founder waits after a poll last showed a rival, because after a partition a rival is active before its current metadata has arrived.
 [<Literal>]
 let private ReturnTime = 6L * LeaseState.Second
 
@@ -17,20 +19,20 @@ let replyOf (round: Round<'Id>) (other: 'Id) : Reply<'Id> option = replyIn round
 
 let hasGranted (round: Round<'Id>) (other: 'Id) : bool = replyOf round other |> Option.exists _.IsGranted
 
-/// Whether a member that is not gone has refused, which says that it still hears a holder.
+/// Whether a member that is not gone has refused the poll. A refusal means that the refusing member still hears a holder.
 let isRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     poll.Asked
     |> Array.exists (fun other ->
         replyOf poll other
         |> Option.exists (fun reply -> not (reply.IsGranted || isGone step other)))
 
-/// Whether a holder may be running that does not hear this member. A holder that receives no packets still sends probes. So it
-/// becomes active here, never sends its metadata, and is then declared Down, which leaves this member alone.
+/// Whether a holder may be running that does not hear this member. A holder that receives no packets still sends probes. This member therefore sees that holder
+/// as active, never gets its metadata, and then declares it Down and is alone.
 let mayBeUnheard (step: LeaseContext<'Id>) : bool =
     step.Surroundings.MayBeUnheard.Invoke()
     || (not step.Roster.Strangers.IsEmpty && step.Surroundings.IsAlone)
 
-/// Adds the present members to the known ones, and keeps those that stay.
+/// Returns the `known` members followed by the new ones of `present`, without the members for which `stays` is false.
 let inline private updated
     (known: 'Id list)
     (present: 'Id[])
@@ -45,7 +47,7 @@ let inline private updated
 
     if added.IsEmpty then staying else staying @ List.rev added
 
-/// Notes whom a first electorate must include, and since when this member is the one to make it.
+/// Records the members that a first electorate must include, and since when this member is the oldest candidate, which founds that electorate.
 let noteMembers (step: LeaseContext<'Id>) : unit =
     let roster = step.Roster
     let isNeeded = needsFirstElectorate step
@@ -115,13 +117,14 @@ let private settleTicks (step: LeaseContext<'Id>) : int64 =
     if step.State.Electorate.IsSome && step.Now.Since step.Roster.NewsAt < LeaseState.PauseTime then
         0L
     else
-        // An older member whose metadata is late may hold the lease, so even a request for a run must wait beside it.
+        // An older member whose metadata is late may hold the lease, so even a hurried member waits while such a member is active.
         match step.Surroundings.HasOlderStranger, step.Pace.IsHurried with
         | true, false -> 3L * step.Times.SettleTime
         | false, true -> 0L
         | _ -> step.Times.SettleTime
 
-/// A member may have been the oldest for long when a partition ends. The metadata of an older member then still needs its time.
+/// Whether this member has been the oldest candidate for long enough. The wait restarts when an older stranger appears, as at the end of a partition, because
+/// the stranger's metadata needs time to arrive.
 let private hasSettled (step: LeaseContext<'Id>) : bool =
     let ticks = settleTicks step
 
@@ -145,7 +148,8 @@ let private mayBegin (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
     && (Rivals.silent step (hasGranted poll)).Length = 0
     && hasOutlastedRivals step
 
-/// Whether no voter has the job any more. They must all learn of the change, or they could elect a second holder when they have it again.
+/// Whether this member may replace voters that are all gone or no longer have the job. Each remaining voter must grant the poll, because voters that missed the
+/// change could elect a second holder when they have the job again.
 let private mayInherit (step: LeaseContext<'Id>) (poll: Round<'Id>) (old: LeaseVoters<'Id>) : bool =
     let others = step.Voters |> Array.filter (fun voter -> voter <> step.Self)
 
@@ -154,11 +158,11 @@ let private mayInherit (step: LeaseContext<'Id>) (poll: Round<'Id>) (old: LeaseV
     && Array.append step.FirstCandidates others
        |> Array.forall (fun other -> isGone step other || hasGranted poll other)
 
-/// R22.8: the members that have not granted a poll, if all of them were removed and are silent.
+/// R22.8: returns the members that have not granted a poll, if an operator has removed all of them and none has answered.
 ///
-/// A removed voter does not count as gone. That would shrink the quorum of each member that has heard of the removal, and spread to
-/// the others for good, although the operator may be wrong. A removal only ends the two long waits for a silent voter. So every promise
-/// still holds, and a wrong removal gives two holders only if the removed members have a quorum without those that answer.
+/// A removed voter does not count as gone, because the operator may be wrong. Counting it as gone would shrink the quorum of each member that has heard of the
+/// removal, and would spread to the others for good. A removal only ends the two long waits for a silent voter. So every promise still holds, and a wrong
+/// removal gives two holders only if the removed members have a quorum without the members that answer.
 let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] option =
     let isFirst = needsFirstElectorate step
     let rivals = if isFirst then Rivals.silent step (hasGranted poll) else [||]
@@ -191,8 +195,8 @@ let private onlyRemoved (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] opt
     else
         None
 
-/// R24.3: the voters that the witness shows to be running out of this member's reach. Even one may hold the lease, because its side may
-/// have had a quorum and then shrunk.
+/// R24.3: returns the voters that have not answered the poll but still renew their rows at the witness. Even a single such voter may hold the lease, because
+/// its side of a partition may have had a quorum and then shrunk.
 let private runningVoters (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
     step.Voters
     |> Array.filter (fun voter ->
@@ -202,14 +206,14 @@ let private runningVoters (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
 let runningElsewhere (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
     Rivals.shownByWitness step |> Array.append (runningVoters step poll) |> Array.distinct
 
-/// R22.8: the seeds for which this member waits although the silent voters were removed.
+/// R22.8: returns the seeds at which an unknown instance may be running, if only those seeds keep this member from continuing without the removed voters.
 let unmetSeeds (step: LeaseContext<'Id>) (poll: Round<'Id>) : 'Id[] =
     if step.Surroundings.UnmetSeeds.Length > 0 && (onlyRemoved step poll).IsSome then
         step.Surroundings.UnmetSeeds
     else
         [||]
 
-/// Notes the rivals that a poll has left open, and asks for the evidence that could clear them.
+/// Records when a poll last showed a possible rival, and asks the witness and the machines of silent members for evidence about the rivals.
 let private noteRivals (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let isFirst = needsFirstElectorate step
     let isSilent (voter: 'Id) : bool = (replyOf poll voter).IsNone && not (isGone step voter)
@@ -244,7 +248,7 @@ let private noteElders (step: LeaseContext<'Id>) (answering: 'Id[]) : unit =
     let elders = [ for other in answering -> other, step.Now ] @ silent
     step.Pace <- { step.Pace with Elders = List.truncate Electorate.MaxVoters elders }
 
-/// Notes what a poll shows about holders that this member cannot ask, or that others still hear.
+/// Records the signs in a poll that another holder may exist: an older member or the last holder is silent, or a member has refused.
 let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     let older = step.Candidates |> Array.takeWhile (fun other -> other <> step.Self)
     let tiebreaker = step.State.Electorate |> Option.bind _.Voters.Tiebreaker
@@ -263,8 +267,9 @@ let noteDoubts (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
     noteElders step (Array.filter (isSilent >> not) older)
     noteRivals step poll
 
-/// The holder may have been lost some seconds before a partition began, so its last renewal does not tell since when the other voters are silent.
-/// Those can have a holder if they outnumber the voters that answer, or if one of them is older and continues alone.
+/// Whether the silent voters have been silent for long enough, or cannot have a holder. They can have a holder if they outnumber the voters that answer, or if
+/// one of them is older and continues alone. The holder's last renewal does not tell since when they are silent, because the holder may have been lost some
+/// seconds before a partition began.
 let private hasOutlastedVoters (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitionTime: int64) : bool =
     let answering, silent =
         step.Voters
@@ -306,7 +311,7 @@ let private mayGoAlone (step: LeaseContext<'Id>) (poll: Round<'Id>) (maxPartitio
     && poll.Asked
        |> Array.forall (fun other -> isGone step other || Option.forall hasWaited (replyOf poll other))
 
-/// The electorate that this member may found after a poll without a quorum.
+/// Returns the electorate that this member may found after a poll without a quorum, or None if the member must wait.
 let after (step: LeaseContext<'Id>) (poll: Round<'Id>) : Founding<'Id> option =
     let isWilling (other: 'Id) : bool =
         hasGranted poll other && (other = step.Self || not (hasNoJob step other))

@@ -1,4 +1,4 @@
-/// How a holder counts the grants of its renewals (R22.1, R22.2, R22.11).
+/// R22.1, R22.2, R22.11: how a holder counts the voters' grants of its renewals, and computes from those grants how long its lease lasts.
 module internal Swim.Core.Leases.Grants
 
 open Swim.Core.Leases.Departures
@@ -20,7 +20,7 @@ let grantOf (tenure: Tenure<'Id>) (other: 'Id) : Grant<'Id> option =
 let hasQuorumWith (wonWitnessVotes: int64[]) (state: LeaseState<'Id>) (hasGranted: 'Id -> bool) : bool =
     let counts (voter: 'Id) : bool = not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter)
 
-    // A voter that is alone on a list cannot tell that a holder is missing from it, so such a holder needs all of them.
+    // A holder that is not on a list needs all voters of that list, because a voter that is alone on a list cannot tell that the holder is missing.
     let isWon (voters: LeaseVoters<'Id>) : bool =
         if Array.contains state.Self voters.Members then
             Electorate.hasQuorum wonWitnessVotes hasGranted counts voters
@@ -41,14 +41,14 @@ let inline hasGranted
     | Some grant -> isWanted grant
     | None -> false
 
-/// R22.6: whether a quorum has the holder's last report.
+/// R22.6: whether a quorum has granted a renewal that carried the holder's latest progress report.
 let isReported (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : bool =
     hasQuorum
         state
         (hasGranted tenure (fun grant -> obj.ReferenceEquals(grant.Renewal.News.Progress, state.Progress)))
 
-/// R22.1: the latest time until which the grants of a quorum all last, or the present end of the lease if that is later. The grants that last
-/// until one time also last until each earlier one, so a binary search finds it.
+/// R22.1: returns the latest time until which the grants of a quorum all last, or the present end of the lease if that is later. A binary search finds the
+/// time, because grants that last until one time also last until each earlier time.
 let private supportedUntil (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : HolderTime =
     let times = ResizeArray<int64>()
 
@@ -74,7 +74,7 @@ let private supportedUntil (state: LeaseState<'Id>) (tenure: Tenure<'Id>) : Hold
 
     until
 
-/// Takes the latest grants.
+/// Stores the peers with their latest grants, and extends the lease as far as a quorum of the grants allows.
 let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Peer<'Id>[]) : LeaseState<'Id> =
     let next = { tenure with Peers = peers }
 
@@ -105,7 +105,7 @@ let takeGrant
         step.State <- withPeers step.State tenure (Array.map granted tenure.Peers)
     | _ -> ()
 
-/// R22.11: the voters have granted again what they granted last. The holder itself is one of them.
+/// R22.11: extends the grants of the voters that have granted their last renewal again. The holder itself is one of those voters.
 let repeatGrants
     (state: LeaseState<'Id>)
     (times: LeaseTimes)
@@ -147,7 +147,7 @@ let isAnswering (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : b
 let needsWitnessVote (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
     not (hasQuorumWith [||] step.State (isAnswering step tenure))
 
-/// Whether another member could be a voter, or take the lease.
+/// Whether another member could become a voter or the next holder: the member answers renewals, and is neither gone nor stopping.
 let isFit (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) : bool =
     other <> step.Self
     && not (isGone step other)

@@ -1,10 +1,11 @@
-/// The holder renews its lease, and releases it or passes it on (R22.1, R22.4, R22.13).
+/// R22.1, R22.4, R22.13: how the holder renews its lease, releases it, or passes it to a successor. A tenure is one holder's time with the lease, and a holder
+/// is yielding while it ends its run in order to release the lease.
 module internal Swim.Core.Leases.Holding
 
 open Swim.Core.Leases.Departures
 open Swim.Core.Leases.Grants
 
-/// Sends a renewal to each member that lacks the present one. The transport repeats it from then on.
+/// Sends the current renewal to each member that lacks it. The transport then repeats that renewal without further steps.
 let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let isCurrent (peer: Peer<'Id>) : bool =
         Voting.isCurrent step.State peer.Sent.News
@@ -45,8 +46,9 @@ let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
         step.Role <- Role.Holding { tenure with Peers = Array.map renewed addressees }
         takeGrant step step.Self renewal step.HolderNow (Voting.decide step step.Self renewal)
 
-/// R24.2: a holder asks for its witness vote when no quorum has granted a renewal for three seconds. The other half asks only after its promises
-/// have ended, so a holder that reaches the witness keeps its lease. An idle lease looks later, which saves thousands of leases their steps.
+/// R24.2: asks for the witness vote, which breaks a tie, when no quorum has granted a renewal for three seconds. The other half of the voters asks only after
+/// its promises have ended, so a holder that reaches the witness keeps its lease. A lease whose progress is reported checks only after half of the lease time,
+/// because that saves steps for thousands of idle leases.
 let private secureTie (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let leaseTime = step.Times.LeaseTime
     let waited = leaseTime - tenure.Until.Since step.HolderNow
@@ -61,7 +63,8 @@ let private secureTie (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     else
         step.WakeAfter(timeout - waited)
 
-/// This member answers itself at once, so a change that needs no other voter is complete within one step.
+/// Renews the lease and advances any change of the voters. A change that needs no other voter finishes within one step, because the holder answers itself at
+/// once.
 let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) : unit =
     renew step before
 
@@ -79,8 +82,8 @@ let rec private renewAndChange (step: LeaseContext<'Id>) (before: Tenure<'Id>) :
                 secureTie step tenure
     | _ -> ()
 
-/// R22.9: behind a firewall that rejects packets, this member looks ended to the others, who then do not wait for its lease.
-/// Strict members wait anyway.
+/// R22.9: whether so many voters reject this holder's packets that the rest are no quorum. Behind a rejecting firewall the holder looks ended to the others,
+/// who then do not wait for its lease to expire. Strict voters are left out, because they wait anyway.
 let private isWalledIn (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
     let isRejected (other: 'Id) : bool = step.Is(Facts.Rejected, other) && not (step.Is(Facts.Strict, other))
 
@@ -93,7 +96,7 @@ let private mayRelease (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
 let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
     let isYielding = tenure.IsYielding || not step.IsCandidate || tenure.Successor.IsSome
 
-    // A member without any other voter cannot lose the lease to one, however long it is paused.
+    // An expired lease is lost only if another voter exists, because no other member can take the lease from a sole voter during a pause.
     if
         step.HolderNow.HasReached tenure.Until
         && step.Voters |> Array.exists (fun voter -> voter <> step.Self)
@@ -112,7 +115,7 @@ let hold (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
         if not (mayRelease step next) then
             renewAndChange step next
 
-        // A change that needs no other voter is already complete.
+        // Check again, because a change of the voters that needs no other voter has already finished.
         match step.Role with
         | Role.Holding changed when mayRelease step changed ->
             step.Lose(if tenure.Successor.IsSome then Loss.Failed else Loss.Stopped)
@@ -151,7 +154,8 @@ let beginTenure (step: LeaseContext<'Id>) (claim: Claim<'Id>) : unit =
 
     hold step tenure
 
-/// R22.13: during a joint change, a successor that is not on the old list needs all voters of that list (R22.2).
+/// R22.13: whether a voter could win the lease as the successor. While a change has both an old and a new list of voters, a successor that is not on the old
+/// list needs all voters of the old list (R22.2).
 let private canTakeOver (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 'Id) : bool =
     let electorate = step.State.Electorate.Value
 
@@ -164,7 +168,8 @@ let private canTakeOver (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (other: 
     && Array.contains other electorate.Voters.Members
     && Option.forall mayWin electorate.Previous
 
-/// R22.13: a successor needs a quorum of those that answer, and cannot use a witness vote that this member has won.
+/// R22.13: whether the lease may pass to a successor. The voters that answer must be a quorum by themselves, because the successor cannot use a witness vote
+/// that this member has won.
 let private mayPassTo (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (successor: 'Id) : bool =
     canTakeOver step tenure successor && not (needsWitnessVote step tenure)
 
@@ -190,7 +195,7 @@ let mayMoveTo (step: LeaseContext<'Id>) (successor: 'Id) : bool =
         && mayPassTo step tenure successor
     | _ -> false
 
-/// R22.13: ends the lease in favour of another voter. It never does that during a run.
+/// R22.13: ends the lease in favour of another voter, unless a run is under way.
 let moveTo (step: LeaseContext<'Id>) (successor: 'Id) : unit =
     match step.Role with
     | Role.Holding tenure when step.State.Runs = 0 && mayMoveTo step successor ->
@@ -199,7 +204,8 @@ let moveTo (step: LeaseContext<'Id>) (successor: 'Id) : unit =
         step.Emit LeaseEffect.Accepted
     | _ -> ()
 
-/// Only the successor's answer is waited for if there is one, so that a silent member does not hold up a stop.
+/// Sends the release of a lease to the voters and the possible voters. If a successor is named, only its answer is awaited, so that a silent member does not
+/// delay a stop.
 let release (step: LeaseContext<'Id>) (number: int64) (successor: 'Id option) : unit =
     let request = Voting.request step RequestKind.Release number successor
 
@@ -213,7 +219,7 @@ let release (step: LeaseContext<'Id>) (number: int64) (successor: 'Id option) : 
             if isAwaited then
                 step.State <- { step.State with OpenReleases = step.State.OpenReleases + 1 }
 
-/// R22.4: a holder that stops names the youngest voter, because a deployment replaces that one last.
+/// R22.4: releases a lease that has ended. A stopping holder names the youngest fit voter as its successor, because a deployment replaces that voter last.
 let releaseEnded (step: LeaseContext<'Id>) (ended: Tenure<'Id>) : unit =
     let youngest = Array.tryFindBack (canTakeOver step ended) step.Candidates
     step.Role <- Role.Waiting

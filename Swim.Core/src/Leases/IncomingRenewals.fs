@@ -3,19 +3,21 @@ namespace Swim.Core.Leases
 open System.Collections.Generic
 open System.Collections.Immutable
 
-/// R22.11: the renewals of one holder that a voter has granted. `tla/leases/LeaseRepetition.tla` has the same operations.
+/// R22.11: the renewals of one holder that a voter has granted. An exchange is one request and reply for all leases between the two members. A granted renewal
+/// stands, which means that each later exchange repeats it without naming it. It lapses when the voter would no longer give the same reply.
+/// `tla/leases/LeaseRepetition.tla` has the same operations.
 [<ReferenceEquality>]
 type internal IncomingRenewals<'Lease when 'Lease: not null> =
     {
         /// The leases whose renewals each exchange repeats.
         Standing: ImmutableHashSet<'Lease>
-        /// When renewals that no longer stand were last repeated. The holder may count on that, so it is kept until their next step.
+        /// When each renewal that no longer stands was last repeated. The time is kept until the lease's next step, because the holder may rely on it.
         Stood: ImmutableDictionary<'Lease, AwakeTime>
         /// The leases whose renewals have lapsed, of which the holder has yet to be told.
         Lapsed: ImmutableHashSet<'Lease>
         /// The number of the last exchange.
         Sequence: int64
-        /// When it was answered.
+        /// When the last exchange was answered.
         RepeatedAt: AwakeTime
     }
 
@@ -31,17 +33,17 @@ module internal Incoming =
             RepeatedAt = AwakeTime 0L
         }
 
-    /// When this member last granted the renewal of a lease again. The step of that lease extends its promise from then.
+    /// Returns when this member last granted the renewal of a lease again. The lease's next step extends the promise from that time.
     let repeatedAt (state: IncomingRenewals<'Lease>) (lease: 'Lease) : AwakeTime voption =
         match state.Stood.TryGetValue lease with
         | true, time -> ValueSome time
         | _ when state.Standing.Contains lease -> ValueSome state.RepeatedAt
         | _ -> ValueNone
 
-    /// Whether an exchange follows the last one without a loss. Only such an exchange repeats what stands.
+    /// Whether no exchange was lost before the exchange with this number. Only such an exchange repeats the standing renewals.
     let follows (state: IncomingRenewals<'Lease>) (sequence: int64) : bool = sequence = state.Sequence + 1L
 
-    /// An exchange arrives. Its requests are answered after this.
+    /// Handles the arrival of an exchange, before its requests are answered. The withdrawn renewals stop standing, and all do if an exchange was lost.
     let arrive
         (state: IncomingRenewals<'Lease>)
         (sequence: int64)
@@ -62,7 +64,7 @@ module internal Incoming =
             Sequence = sequence
         }
 
-    /// The step of a lease has granted a renewal that the exchange names.
+    /// Makes a renewal stand, after the lease's step has granted it.
     let grant (state: IncomingRenewals<'Lease>) (lease: 'Lease) : IncomingRenewals<'Lease> =
         { state with
             Standing = state.Standing.Add lease
@@ -70,7 +72,7 @@ module internal Incoming =
             Lapsed = state.Lapsed.Remove lease
         }
 
-    /// After a step, which has taken the last repetition, a lease would no longer grant its renewal in the same way.
+    /// Ends a standing renewal, because the lease would no longer grant it with the same reply. The lease's step must already have applied the last repetition.
     let lapse (state: IncomingRenewals<'Lease>) (lease: 'Lease) : IncomingRenewals<'Lease> =
         { state with
             Standing = state.Standing.Remove lease
@@ -78,6 +80,6 @@ module internal Incoming =
             Lapsed = if state.Standing.Contains lease then state.Lapsed.Add lease else state.Lapsed
         }
 
-    /// The reply is sent, and names what `state` has as lapsed. All that still stands is granted again.
+    /// Records that the reply was sent. The reply names the lapsed renewals of `state`, and grants all standing renewals again.
     let reply (state: IncomingRenewals<'Lease>) (now: AwakeTime) : IncomingRenewals<'Lease> =
         { state with Lapsed = ImmutableHashSet.Empty; RepeatedAt = now }

@@ -27,8 +27,8 @@ type internal AwakeTime(ticks: int64) =
     static member Min(one: AwakeTime, other: AwakeTime) : AwakeTime = AwakeTime(min one.Ticks other.Ticks)
     static member Max(one: AwakeTime, other: AwakeTime) : AwakeTime = AwakeTime(max one.Ticks other.Ticks)
 
-/// A time of the monotonic clock plus all that the machine may have slept. A holder's lease ends by it, because the promises of its voters
-/// run out while it sleeps.
+/// A time of the monotonic clock plus the time that the machine may have slept. A holder's lease ends by this clock, because the promises of the voters run out
+/// while the holder's machine sleeps.
 [<Struct; NoComparison>]
 type internal HolderTime(ticks: int64) =
 

@@ -1,12 +1,12 @@
 namespace Swim.Core.Leases
 
-/// The working copy of one step of a lease. No caller sees it.
+/// The mutable state, input and effects of one step of a lease. The context is not visible outside `LeaseProtocol.step`.
 [<Sealed>]
 type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start: LeaseState<'Id>) =
 
     let mutable state = start
 
-    // The voters, and the electorate of which they are.
+    // A cache of the voters, and the electorate from which the cache was computed.
     let mutable voters: 'Id[] = [||]
     let mutable votersOf: LeaseElectorate<'Id> option = None
 
@@ -54,7 +54,7 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
 
         voters
 
-    /// The candidates that may become voters.
+    /// The oldest candidates, at most `Electorate.MaxVoters`. These candidates may become voters.
     member val FirstCandidates: 'Id[] =
         if input.Candidates.Length > Electorate.MaxVoters then
             Array.take Electorate.MaxVoters input.Candidates
@@ -67,7 +67,7 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
 
     member step.Emit(effect: LeaseEffect<'Id>) : unit = step.Effects <- effect :: step.Effects
 
-    /// R24.2: asks for the witness votes that this member lacks, if a count needs nothing else to become a quorum.
+    /// R24.2: asks for the witness votes that this member lacks, if `isQuorumWith` says that those votes would complete a quorum.
     member step.AskForWitnessVotes(isQuorumWith: int64[] -> bool) : unit =
         let missing =
             Electorate.witnessVotes state.Electorate
@@ -87,7 +87,7 @@ type internal LeaseContext<'Id when 'Id: equality>(input: LeaseInput<'Id>, start
 
     member step.WakeAfter(duration: int64) : unit = step.WakeAt(input.Now.Plus duration)
 
-    /// Whether something began at least this long ago.
+    /// Whether `since` is set and lies at least `ticks` in the past.
     member _.HasLasted(since: AwakeTime option, ticks: int64) : bool =
         match since with
         | Some time -> input.Now.Since time >= ticks

@@ -14,31 +14,31 @@ type internal Facts =
     | Heard = 32
     | Rejected = 64
     | HasWitness = 128
-    /// R24.3: its row at the witness has changed lately.
+    /// R24.3: the process has recently renewed its row at the witness.
     | RenewsRow = 256
-    /// R22.3: it allows for having been replaced as a voter, which members of earlier releases do not.
+    /// R22.3: the process allows for having been replaced as a voter, which members of earlier releases do not.
     | Replaceable = 512
-    /// R25: it has `StrictGuarantees`.
+    /// R25: the process has `StrictGuarantees`.
     | Strict = 1024
-    /// A later process has its address. It has ended, unless that address was reused while it was cut off.
+    /// A later process has the same address. The earlier process has ended, unless its address was reused while it was cut off.
     | Superseded = 2048
     | Suspected = 4096
-    /// It has started before this member.
+    /// The process has started before this member.
     | Older = 8192
-    /// R22.5: this member has seen it fall silent.
+    /// R22.5: this member has seen the process fall silent.
     | Watched = 16384
-    /// R24.6: it was taken for ended, but renews its row out of reach.
+    /// R24.6: the process was believed to have ended, but it renews its row at the witness while this member cannot reach it.
     | Refuted = 32768
-    /// R24.3: it renews its row out of reach, and may have taken a lease over from a process that this member would yield to.
+    /// R24.3: the process renews its row but is unreachable, and may have taken a lease over from a process that this member would yield to.
     | MayBeHeir = 65536
 
 /// The options of a lease, in ticks.
 [<ReferenceEquality>]
 type internal LeaseTimes =
     {
-        /// How long a quorum's grant lasts.
+        /// How long a lease lasts after the sending of a request that a quorum has granted.
         LeaseTime: int64
-        /// How long a grant binds a voter.
+        /// How long a voter that has granted a request grants the lease to no other member.
         PromiseTime: int64
         /// How long a member waits before it makes the first electorate.
         SettleTime: int64
@@ -55,11 +55,11 @@ type internal Surroundings<'Id> =
         IsStrict: bool
         /// Whether the member has joined, or acts alone.
         HasJoined: bool
-        /// Whether other members may be running that do not hear this one, such as its seeds. Only a founder asks for it.
+        /// Whether other members may be running that do not hear this member, such as its seeds. Only a member that founds an electorate calls this.
         MayBeUnheard: Func<bool>
         /// Whether no other member is active.
         IsAlone: bool
-        /// R14.7: whether a probe has failed without a word from any helper, and no member has answered since.
+        /// R14.7: whether a probe has failed without a reply from any helper, and no member has answered since.
         IsCallingRoll: bool
         /// The active members whose metadata has not arrived, or that have none. Each of them may have the job.
         Strangers: 'Id[]
@@ -91,13 +91,13 @@ type internal Rows<'Id> =
         /// The processes that renew their rows although they are not active or lack metadata, and that may belong to this service and
         /// want this lease.
         OutOfReach: 'Id[]
-        /// Whether the reservations allow a claim. They always do without a witness, and while it fails.
+        /// Whether the reservations at the witness allow a claim. This is always true without a witness, and while the witness fails.
         IsAdmitted: bool
-        /// The processes whose reservations forbid it.
+        /// The processes whose reservations forbid a claim.
         Reserving: 'Id[]
     }
 
-/// R22.11: a member has granted the renewal that it granted last once more.
+/// R22.11: says that a voter has granted its last granted renewal once more.
 [<Struct; NoEquality; NoComparison>]
 type internal Repetition<'Id> =
     {
@@ -107,7 +107,7 @@ type internal Repetition<'Id> =
         GrantedAt: AwakeTime
     }
 
-/// R22.11: this member has granted a renewal once more at that time, without a step.
+/// R22.11: says that this member has granted a holder's renewal once more at the time `At`, without a step of the lease.
 [<Struct; NoEquality; NoComparison>]
 type internal OwnRepetition<'Id> = { Holder: 'Id; Renewal: Request<'Id>; At: AwakeTime }
 
@@ -117,7 +117,7 @@ type internal LeaseInput<'Id> =
     {
         Now: AwakeTime
         HolderNow: HolderTime
-        /// The time of day in milliseconds, from which numbers are made.
+        /// The time of day in milliseconds, from which lease numbers are made.
         TimeOfDay: int64
         Times: LeaseTimes
         /// The active members that have the job and match its filter, the oldest first.
@@ -127,7 +127,7 @@ type internal LeaseInput<'Id> =
         Surroundings: Surroundings<'Id>
         /// R22.11: false while the transport has too many requests of other leases.
         MayPoll: bool
-        /// The latest repetition of the renewal that stands at this member.
+        /// When this member last granted a renewal again that the holder's transport repeats (R22.11).
         Standing: OwnRepetition<'Id> voption
         /// For a holder, the latest repetition of each voter.
         Repetitions: Repetition<'Id>[]
@@ -151,9 +151,9 @@ type internal LeaseEvent<'Id> =
     /// A run begins, unless the lease of that number has ended.
     | RunBegins of number: int64
     | RunEnded
-    /// The first lease is to begin without the wait for the settle time.
+    /// Asks that the first lease begin without the wait for `SettleTime`.
     | Hurried
-    /// The job has failed here repeatedly, and the next member is to take it.
+    /// The job has failed repeatedly at this member, so the lease is to pass to the next member.
     | HandOver
     /// R22.13: the holder releases the lease to this voter, unless a run is under way.
     | MoveTo of successor: 'Id
@@ -190,11 +190,11 @@ type internal LeaseSummary<'Id> =
         Verdict: Verdict<'Id>
         /// R22.6: whether a quorum has this holder's last report.
         IsReported: bool
-        /// Whether this member neither holds the lease, nor has yet to tell its successor.
+        /// Whether this member neither holds nor claims the lease, and awaits no answer to a release.
         IsReleased: bool
-        /// Whether no older member could hold it.
+        /// Whether this member is the oldest candidate that is neither gone nor stopping.
         IsOldest: bool
-        /// Whether no job uses it and no other member counts on its vote, so that it can be dropped.
+        /// Whether the lease can be dropped, because no job uses it and no other member relies on this member's vote.
         IsUnused: bool
     }
 
@@ -204,10 +204,10 @@ type internal LeaseOutcome<'Id> =
         State: LeaseState<'Id>
         Effects: LeaseEffect<'Id> list
         Summary: LeaseSummary<'Id>
-        /// When it needs a `Tick`, unless another event comes first.
+        /// When the lease needs a `Tick`, unless another event comes first.
         DueAt: AwakeTime
     }
 
-/// Is told of each step: the state before it, its input, its event and its outcome.
+/// A callback that receives each step of a lease: the state before the step, the input, the event and the outcome.
 type internal LeaseObserver<'Id> =
     delegate of LeaseState<'Id> * LeaseInput<'Id> * LeaseEvent<'Id> * LeaseOutcome<'Id> -> unit

@@ -3,7 +3,7 @@ module internal Swim.Core.Leases.LeaseProtocol
 
 open Swim.Core.Leases.Departures
 
-/// Does all that the state, the time and the facts call for.
+/// Updates the departed members, and then renews, releases, polls or claims, as the member's role and the time require.
 let private proceed (step: LeaseContext<'Id>) : unit =
     step.DueAt <- AwakeTime.Never
 
@@ -19,7 +19,7 @@ let private proceed (step: LeaseContext<'Id>) : unit =
         | Role.Ending ended when step.State.Runs = 0 -> Holding.releaseEnded step ended
         | _ -> ()
 
-        // R25.2: strict members learn only from such a message that this one has left.
+        // R25.2: announce this member's departure in a release, because strict members learn of a departure only from a lease message.
         if step.Surroundings.IsStrict && not hadLeft && isIn step.Roster.Left step.Self then
             Holding.release step step.Vote.Released None
 
@@ -100,7 +100,7 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
             step.Emit LeaseEffect.Accepted
     | LeaseEvent.Reported progress -> Voting.takeProgress step progress
 
-/// Takes the witness votes that were won (R24.2) and the repetitions (R22.11) since the last step.
+/// Applies the witness votes that were won (R24.2) and the renewals that were repeated (R22.11) since the last step.
 let private catchUp (before: LeaseState<'Id>) (input: LeaseInput<'Id>) : LeaseState<'Id> =
     let state =
         if obj.ReferenceEquals(before.WonWitnessVotes, input.Surroundings.WonWitnessVotes) then
@@ -136,7 +136,7 @@ let step (state: LeaseState<'Id>) (input: LeaseInput<'Id>) (event: LeaseEvent<'I
         DueAt = context.DueAt
     }
 
-/// R22.5: whether a member knows an electorate that can still form a quorum. Only one that does not follows who else may have the job.
+/// R22.5: whether a member knows a voter that is not gone. Only a member that knows none tracks which other members may have the job.
 let hasVoters (state: LeaseState<'Id>) : bool =
     Electorate.members state.Electorate
     |> Array.exists (fun voter -> not (isIn state.Roster.Left voter || isIn state.Roster.Ended voter))

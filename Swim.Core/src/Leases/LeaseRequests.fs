@@ -5,7 +5,7 @@ namespace Swim.Core.Leases
 type internal LeaseVoters<'Id> =
     {
         Members: 'Id[]
-        /// The voter whose half wins.
+        /// The voter that breaks a tie: exactly half of the voters are a quorum if this voter is among them.
         Tiebreaker: 'Id option
         /// R24.2: the tiebreaker's vote at the witness. With one, a half wins only for the member that has won this vote.
         WitnessVote: int64 option
@@ -15,18 +15,18 @@ type internal LeaseVoters<'Id> =
 [<ReferenceEquality>]
 type internal LeaseElectorate<'Id> =
     {
-        /// The number of that holder.
+        /// The lease number of the holder that has made this version.
         Number: int64
-        /// Counts its changes.
+        /// How many changes that holder has made to the list.
         Change: int
         Voters: LeaseVoters<'Id>
-        /// While a change is joint, the voters before it.
+        /// The voters before a change, while the change is joint, which means that a quorum of both lists is needed.
         Previous: LeaseVoters<'Id> option
     }
 
 /// R22.6: how far the schedule of a job is done. The lease only orders these reports and passes them on.
 type internal ILeaseProgress =
-    /// The number of the holder that reports it.
+    /// The lease number of the holder that has made the report.
     abstract Number: int64
     /// Counts the reports of that holder.
     abstract Sequence: int64
@@ -45,7 +45,7 @@ type internal News<'Id> =
 
 /// The values are those of the wire format.
 type internal RequestKind =
-    /// Asks whether a claim would be granted. It binds no one.
+    /// Asks whether a claim would be granted. The reply promises nothing.
     | Poll = 0uy
     | Claim = 1uy
     | Renew = 2uy
@@ -81,7 +81,7 @@ type internal Reply<'Id> =
 
 module internal Electorate =
 
-    /// The holder renews its lease at each voter, so their number must not grow with the cluster.
+    /// The most voters that a lease has. The number must not grow with the cluster, because the holder renews its lease at each voter.
     [<Literal>]
     let MaxVoters = 31
 
@@ -105,7 +105,7 @@ module internal Electorate =
         | Some one, Some other ->
             one.Number > other.Number || (one.Number = other.Number && one.Change > other.Change)
 
-    /// Whether both lists of a joint electorate pass a test, or the one list of any other.
+    /// Whether `isWon` holds for the current list of voters, and during a change also for the previous list.
     let inline forBoth
         ([<InlineIfLambda>] isWon: LeaseVoters<'Id> -> bool)
         (electorate: LeaseElectorate<'Id>)
@@ -124,7 +124,7 @@ module internal Electorate =
         | Some { Voters = voters; Previous = None } -> ofList voters
         | Some { Voters = voters; Previous = Some previous } -> ofList voters @ ofList previous
 
-    /// R22.2: whether those that have granted are more than half of the voters that count, or half and have the tie.
+    /// R22.2: whether more than half of the voters that count have granted, or exactly half with the tiebreaker or the witness vote.
     let hasQuorum
         (wonWitnessVotes: int64[])
         (hasGranted: 'Id -> bool)

@@ -2,10 +2,10 @@ namespace Swim.Core.Leases
 
 open System
 
-/// R22.1: this member grants no claim and no renewal of another member until then.
+/// R22.1: a voter's promise to the member `To`. Before `Until`, the voter grants no claim and no renewal of any other member.
 type internal Promise<'Id> = { To: 'Id; Number: int64; Until: AwakeTime }
 
-/// What a member has promised, and the numbers that it has heard. It has these in every role.
+/// What a member has promised, and the lease numbers that it has heard. A member keeps this record in every role.
 [<ReferenceEquality>]
 type internal Vote<'Id> =
     {
@@ -17,7 +17,7 @@ type internal Vote<'Id> =
         Highest: int64
         HighestGranted: int64
         Released: int64
-        /// Members may have different options during a deployment.
+        /// The longest promise time that any request has asked for, because members may have different options during a deployment.
         LongestPromise: int64
     }
 
@@ -30,18 +30,18 @@ type internal Roster<'Id> =
         Ended: struct ('Id * AwakeTime) list
         /// The members that have said that they no longer run the job.
         Stopping: 'Id list
-        /// The members of the job that were seen while no known electorate could form a quorum.
+        /// The candidates that were seen while this member needed a first electorate.
         Seen: 'Id list
-        /// The members that were active during that time, and have not said whether they have the job.
+        /// The members that were active while this member needed a first electorate, and have not said whether they have the job.
         Strangers: 'Id list
         /// The active members without metadata that are older than this one, and when the latest of them became active.
         OlderStrangers: 'Id[]
         StrangerAt: AwakeTime
         /// Those of `Seen` that have sent a request or a reply, and so know that this member has the job.
         Met: 'Id list
-        /// R22.9: the voters before the latest ends that this member has believed, while it has a witness that can refute those.
+        /// R22.9: the voters before the latest of them were believed to have ended. Only a member with a witness, which can refute an end, keeps the list.
         FormerVoters: 'Id[]
-        /// The voters that membership suspects or holds Down, each with the time since which it does.
+        /// The voters that are suspect or not active, each with the time at which this member first saw that.
         Doubted: struct ('Id * AwakeTime) list
         OldestSince: AwakeTime option
         /// When another member last sent a request or a reply.
@@ -63,7 +63,7 @@ type internal Pace<'Id> =
         Elders: ('Id * AwakeTime) list
         /// When a poll last showed a process that forbids a new electorate.
         RivalAt: AwakeTime
-        /// The member that the last release has named.
+        /// The member that the last release has named as the next holder.
         Successor: 'Id option
         IsHurried: bool
     }
@@ -82,11 +82,12 @@ type internal Round<'Id> =
 [<RequireQualifiedAccess>]
 type internal Grounds<'Id> =
     | NoVoters
-    /// It leaves out members that may still be running.
+    /// The wait for a quorum is over, and the new electorate leaves out members that may still be running.
     | Alone
     | WithoutRemoved of removed: 'Id[]
 
-/// A new electorate. It begins as a joint change, so that its founder is no quorum before the others know it.
+/// A new electorate. It begins as a change from `Before` to `First` that needs a quorum of both lists, so that the founder is no quorum before the others know
+/// the electorate.
 [<ReferenceEquality>]
 type internal Founding<'Id> = { First: LeaseVoters<'Id>; Before: LeaseVoters<'Id>; Grounds: Grounds<'Id> }
 
@@ -96,7 +97,7 @@ type internal Claim<'Id> =
         Round: Round<'Id>
         Number: int64
         SentAt: HolderTime
-        /// The electorate under which it was sent.
+        /// The electorate that was current when the claim was sent.
         Under: LeaseElectorate<'Id> option
         Founding: Founding<'Id> option
     }
@@ -107,7 +108,7 @@ type internal Grant<'Id> =
     {
         Renewal: Request<'Id>
         At: AwakeTime
-        /// How long it supports the lease.
+        /// Until when this grant supports the lease.
         Until: HolderTime
         IsOfStopping: bool
     }
@@ -121,11 +122,11 @@ type internal Tenure<'Id> =
     {
         Number: int64
         Since: AwakeTime
-        /// Whether it has begun with a new electorate (R22.5).
+        /// Whether this holder has begun its lease with a new electorate (R22.5).
         IsFounded: bool
         /// When the lease runs out.
         Until: HolderTime
-        /// Whether its run is to end, so that it can be released.
+        /// Whether the holder is ending its run in order to release the lease.
         IsYielding: bool
         Successor: 'Id option
         Peers: Peer<'Id>[]
@@ -133,12 +134,12 @@ type internal Tenure<'Id> =
 
 [<RequireQualifiedAccess; ReferenceEquality>]
 type internal Role<'Id> =
-    /// It follows the holder, or waits for the time of its next poll.
+    /// The member has promised the lease to a holder, or waits for the time of its next poll.
     | Waiting
     | Polling of poll: Round<'Id>
     | Claiming of claim: Claim<'Id>
     | Holding of tenure: Tenure<'Id>
-    /// Its lease has ended, and is released as soon as its run has.
+    /// The member's lease has ended, and is released as soon as the run has ended too.
     | Ending of ended: Tenure<'Id>
 
 type internal Loss =
@@ -163,7 +164,7 @@ type internal Verdict<'Id> =
     | Asking
     | SeedsSilent
     | VotersSilent of silent: 'Id list
-    /// R24.3: they are silent too, but the witness shows that they run.
+    /// R24.3: these processes do not answer, but the witness shows that they run.
     | VotersCutOff of running: 'Id list
     /// R24.7: this member would claim, but has yet to store its reservation or to read those of the others.
     | AwaitsWitness
@@ -188,11 +189,11 @@ type internal LeaseState<'Id> =
         Progress: ILeaseProgress option
         Roster: Roster<'Id>
         Pace: Pace<'Id>
-        /// The jobs that use it. Several can, and then run at the same member.
+        /// How many jobs use the lease. Jobs that share a lease run at the same member.
         Jobs: int
         Runs: int
         Rounds: int64
-        /// The releases whose answers a stop waits for.
+        /// How many answers to releases a stop still waits for.
         OpenReleases: int
         /// Why the last poll has led to no claim.
         Refusal: Verdict<'Id> option
@@ -208,7 +209,7 @@ module internal LeaseState =
     [<Literal>]
     let RenewalPeriod = Second
 
-    /// A member that has not polled for this long was paused. It is longer than a poll, its timeout and a claim take together.
+    /// A member that has not polled for this long is assumed to have been paused. The time is longer than a poll, its timeout and a claim together.
     [<Literal>]
     let PauseTime = 8L * Second
 

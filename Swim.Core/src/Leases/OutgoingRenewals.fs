@@ -7,11 +7,11 @@ open System.Collections.Immutable
 type internal ExchangeTimes = { SentAt: HolderTime; GrantedAt: AwakeTime }
 
 type internal RenewalStage =
-    /// It has yet to be sent, or to be sent again.
+    /// The renewal has yet to be sent, or to be sent again.
     | Due = 0
-    /// The open exchange names it.
+    /// The exchange that awaits its reply names the renewal.
     | Sent = 1
-    /// The voter has granted it, and each exchange repeats it.
+    /// The voter has granted the renewal, and each exchange repeats it without naming it.
     | Stands = 2
 
 [<Struct; NoEquality; NoComparison>]
@@ -19,14 +19,14 @@ type internal OutgoingRenewal<'Renewal> =
     {
         Renewal: 'Renewal
         Stage: RenewalStage
-        /// The last exchange that repeated it before it stopped standing.
+        /// The times of the last exchange that repeated the renewal before it stopped standing.
         StoodUntil: ExchangeTimes voption
     }
 
 /// R22.11: the renewals of all leases of a holder at one voter. `tla/leases/LeaseRepetition.tla` has the same operations.
 ///
-/// An exchange changes only the renewals that it names. All that stand share the times of the last exchange, so it costs the same for any
-/// number of idle leases.
+/// An exchange is one request and reply for all leases between the two members. A granted renewal stands, which means that later exchanges repeat it without
+/// naming it. All standing renewals share the times of the last exchange, so an exchange costs the same for any number of idle leases.
 [<ReferenceEquality>]
 type internal OutgoingRenewals<'Lease, 'Renewal when 'Lease: not null> =
     {
@@ -68,7 +68,7 @@ module internal Outgoing =
         | ValueSome found -> found.StoodUntil
         | ValueNone -> ValueNone
 
-    /// Replaces any earlier renewal of that lease.
+    /// Makes a renewal due for sending, in place of any earlier renewal of the lease.
     let renew
         (state: OutgoingRenewals<'Lease, 'Renewal>)
         (lease: 'Lease)
@@ -86,7 +86,7 @@ module internal Outgoing =
             Withdrawn = lease :: state.Withdrawn
         }
 
-    /// Moves those of these renewals that are in one stage to another, and returns them.
+    /// Moves the renewals of `leases` that are in the stage `before` to the stage `after`. Returns the state and the moved renewals.
     let private move
         (state: OutgoingRenewals<'Lease, 'Renewal>)
         (leases: 'Lease seq)
@@ -109,7 +109,7 @@ module internal Outgoing =
 
         struct ({ state with Renewals = renewals }, [ for _, found in moved -> found.Renewal ])
 
-    /// An exchange is sent with the next number. It withdraws what `state` has to withdraw, and names the due renewals of these leases.
+    /// Records the sending of the next exchange, which withdraws the leases in `Withdrawn` and names the due renewals of `named`.
     let send
         (state: OutgoingRenewals<'Lease, 'Renewal>)
         (named: 'Lease[])
@@ -117,7 +117,7 @@ module internal Outgoing =
         let struct (sent, _) = move state named RenewalStage.Due RenewalStage.Sent
         { sent with Withdrawn = []; Named = named; Sequence = state.Sequence + 1L }
 
-    /// Takes the reply to the open exchange. Returns the state, and the renewals that have stopped standing and are to be sent again.
+    /// Handles the reply to the open exchange. Returns the state, and the renewals that have stopped standing and are to be sent again.
     let answered
         (state: OutgoingRenewals<'Lease, 'Renewal>)
         (isRepeated: bool)
@@ -132,8 +132,8 @@ module internal Outgoing =
         let struct (refused, _) = move standing state.Named RenewalStage.Sent RenewalStage.Due
         struct ({ refused with Named = [||]; Last = times }, again)
 
-    /// The open exchange has failed, so the two members may disagree on what stands. The skipped number makes the voter forget all of it too.
-    /// Returns the state, and the renewals that have stopped standing.
+    /// Handles a failed exchange. No renewal stands any more, because the two members may disagree on which do. A sequence number is skipped, so that the voter
+    /// forgets its standing renewals too. Returns the state, and the renewals that have stopped standing.
     let failed
         (state: OutgoingRenewals<'Lease, 'Renewal>)
         : struct (OutgoingRenewals<'Lease, 'Renewal> * 'Renewal list) =

@@ -1,28 +1,30 @@
-/// The holder keeps the electorate up to date, by joint consensus (R22.3).
+/// R22.3: how the holder keeps the electorate (the list of voters) up to date. A change uses joint consensus: a quorum of both the old and the new list is
+/// needed until the change is finished.
 module internal Swim.Core.Leases.Reconfiguring
 
 open Swim.Core.Leases.Departures
 open Swim.Core.Leases.Grants
 
-/// A member that is cut off for this long may continue alone, so waiting for it protects nothing any more.
+/// Returns the longest wait for a silent member, in ticks. A member that is cut off for this long may continue alone, so a longer wait protects nothing.
 let longWait (step: LeaseContext<'Id>) : int64 =
     max (120L * LeaseState.Second) (defaultArg step.Times.MaxPartitionTime 0L)
 
-/// When a voter was last heard, or this lease began.
+/// Returns when a voter last granted a renewal, or when this holder's lease began if the voter has granted none.
 let private heardAt (tenure: Tenure<'Id>) (voter: 'Id) : AwakeTime =
     match grantOf tenure voter with
     | Some grant -> grant.At
     | None -> tenure.Since
 
-/// Whether a voter is gone, or has been silent for so long that it is removed. Later losses then need not be survived without it.
+/// Whether a voter is gone, or has been silent for so long that the holder drops it from the list, so that it no longer counts against later quorums.
 let private isWrittenOff (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter: 'Id) : bool =
     let limit = if step.Is(Facts.Removed, voter) then step.Times.PromiseTime else longWait step
     isGone step voter || step.Now.Since(heardAt tenure voter) >= limit
 
-/// Whether a change of a list may leave a silent voter behind, if these members make it.
+/// Whether the members for which `supports` holds may change a list without a silent voter.
 ///
-/// The voter must be Down or have missed eight renewals, and must allow for such a change. One that is not strict expects it only of a majority,
-/// or of a half that has won a witness vote (R22.2). It counts those that have gone since it fell silent as part of that majority, and so does the holder.
+/// The voter must be Down or have missed eight renewals, and must allow for such a change. A voter that is not strict expects the change only from a majority,
+/// or from a half that has won a witness vote (R22.2). That voter counts the members that have gone since it fell silent as part of the majority, and so does
+/// the holder.
 let private isOutvoted
     (step: LeaseContext<'Id>)
     (tenure: Tenure<'Id>)
@@ -47,7 +49,7 @@ let private isOutvoted
     && (step.Is(Facts.Strict, voter)
         || Electorate.hasQuorum step.State.WonWitnessVotes outvotes counts { list with Tiebreaker = None })
 
-/// Whether a holder that stops first has to take silent voters off the list. Without its vote, the rest might be no quorum beside them.
+/// Whether a stopping holder must first take silent voters off the list, because without the holder's vote the voters that answer might be no quorum.
 let mustDropSilent (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
     let present = step.State.Electorate.Value
     let list = defaultArg present.Previous present.Voters
@@ -61,8 +63,8 @@ let mustDropSilent (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : bool =
     && Array.forall (isOutvoted step tenure list isAnswering) silent
     && hasQuorum step.State isAnswering
 
-/// R24.2: a vote makes the holder depend on the witness in a tie. That pays only if each voter could win the vote in its place.
-/// Beside a silent voter the holder takes no new witness vote, because it would have to ask for that one at once.
+/// R24.2: returns the witness vote for a list of voters, if the list is to have one. Such a vote makes the holder depend on the witness in a tie, which pays
+/// only if each voter has a witness too. While a voter is silent, the holder adopts no new witness vote, because it would have to ask for that vote at once.
 let private witnessVoteFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (members: 'Id[]) : int64 option =
     let own = step.Surroundings.OpenWitnessVote
 
@@ -78,7 +80,7 @@ let private witnessVoteFor (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (memb
     else
         None
 
-/// This member, the present voters that stay, and the members that may join them.
+/// Returns a list of this member, the present voters that stay, and the candidates that may join them.
 let private votersWith
     (step: LeaseContext<'Id>)
     (tenure: Tenure<'Id>)
@@ -113,7 +115,8 @@ let private votersWith
         WitnessVote = witnessVoteFor step tenure members
     }
 
-/// A silent voter may come back and help after the next loss. So it keeps its vote until another member comes or goes.
+/// Returns the list of voters that the holder wants. A silent voter stays until another member comes or goes, because it may return and help after the next
+/// loss.
 ///
 /// R24.2: a tie is different. A half can outvote the silent voters only while the list has the witness vote, and only the winner of that
 /// vote can hold the lease meanwhile. So the holder leaves the list as it is until it can remove those voters, and then does that at once.
@@ -138,7 +141,7 @@ let private wantedVoters (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : Lease
     else
         present
 
-/// The next step of a change, once a quorum has the last one.
+/// Returns the next version of the electorate, if a change is due and a quorum knows the current version.
 let nextElectorate (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : LeaseElectorate<'Id> option =
     let present = step.State.Electorate.Value
 
@@ -184,8 +187,8 @@ let watchVoters (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
         if step.State.Electorate.Value.Previous.IsSome then
             step.WakeAt(since.Plus LeaseState.PauseTime)
 
-/// R22.6: whether a run at another member can no longer succeed, or is not waited for any more. A member that is only cut off may have
-/// finished its run, so the holder waits for it even after it has replaced it as a voter.
+/// R22.6: whether the holder may repeat a run that was under way at another member, because that run can no longer succeed or the wait for it is over. The
+/// holder waits even for a member that it has replaced as a voter, because a member that is only cut off may have finished its run.
 let mayRepeatRunOf (step: LeaseContext<'Id>) (other: 'Id) : bool =
     match step.Role with
     | _ when isIn step.Roster.Ended other -> true

@@ -1,4 +1,4 @@
-/// R22.5, R22.9, R24.3: finds the processes that may hold the lease where this member cannot ask them.
+/// R22.5, R22.9, R24.3: finds the rivals, which are the processes that may hold the lease although this member cannot ask them.
 ///
 /// Nothing durable records that a lease exists. So before a member makes a new electorate, it accounts for each process that it knows of from
 /// any source: the instances that membership has shown to it, and the rows of the witness. A process is harmless if it answers, has ended,
@@ -7,8 +7,8 @@ module internal Swim.Core.Leases.Rivals
 
 open Swim.Core.Leases.Departures
 
-/// Whether these are more than half of the instances, or half with the oldest. Both sides of a partition count the same instances, so at most one
-/// side passes this test.
+/// Whether `isAmong` holds for more than half of the instances, or for half including the oldest. Both sides of a partition count the same instances, so at
+/// most one side passes this test.
 let private areMostInstances (step: LeaseContext<'Id>) (isAmong: 'Id -> bool) : bool =
     let instances = step.Census.Instances |> Array.filter (isGone step >> not)
 
@@ -26,11 +26,11 @@ let private unmet (step: LeaseContext<'Id>) : 'Id[] =
     step.Census.SilentCandidates
     |> Array.filter (fun other -> not (isGone step other || List.contains other step.Roster.Met))
 
-/// The members whose silence forbids a first electorate.
+/// Returns the members whose silence forbids a first electorate.
 ///
-/// An instance without the job cannot be polled, so it counts as reached while it is active. That says little at the begin of a partition, when
-/// membership suspects some instances and has not yet probed the others. A member that is cut off alone may suspect no instance, because it
-/// suspects only the target of its first failed probe and then calls the roll (R14.7).
+/// An instance without the job cannot be polled, so it counts as reached while it is active. That rule is off while any instance is suspect, because at the
+/// start of a partition some instances have not been probed yet. The rule is also off during a roll call (R14.7), because a member that is cut off alone
+/// suspects only the target of its first failed probe, which need not be an instance.
 let silent (step: LeaseContext<'Id>) (hasGranted: 'Id -> bool) : 'Id[] =
     let instances = step.Census.Instances
     let isSuspected (other: 'Id) : bool = step.Is(Facts.Suspected, other)
@@ -47,10 +47,10 @@ let silent (step: LeaseContext<'Id>) (hasGranted: 'Id -> bool) : 'Id[] =
         |> Array.append (unmet step)
         |> Array.distinct
 
-/// R24.3: the processes that the witness shows to be running out of reach, and that forbid a new electorate.
+/// R24.3: returns the unreachable processes that still renew their rows at the witness, and that forbid a new electorate.
 ///
-/// A member yields to each older process, so that only the side with the oldest one can begin a lease. It also yields to each process that
-/// may have a lease from before the partition: its own voters, members of the job that it has never met, and the possible successors of all these.
+/// A member yields to each older process, so that only the side with the oldest process can begin a lease. The member also yields to each process that may have
+/// a lease from before the partition: its own voters, members of the job that it has never met, and the possible successors of all these.
 let shownByWitness (step: LeaseContext<'Id>) : 'Id[] =
     let knowsVoters = step.State.Electorate.IsSome
 
@@ -63,7 +63,7 @@ let shownByWitness (step: LeaseContext<'Id>) : 'Id[] =
     step.Rows.OutOfReach
     |> Array.filter (fun other -> step.Is(Facts.Older, other) || mayHaveLease other)
 
-/// R24.3: whether the witness has been read, or cannot be, and shows no rival.
+/// R24.3: whether the witness shows no rival. The result is false while a working witness has not yet shown which rows are renewed.
 let isClearedByWitness (step: LeaseContext<'Id>) : bool =
     not step.Surroundings.IsWitnessUndecided && (shownByWitness step).Length = 0
 
@@ -72,7 +72,7 @@ let isClearedByWitness (step: LeaseContext<'Id>) : bool =
 [<Literal>]
 let ReservationLingerTime = 8L * LeaseState.Second
 
-/// R24.7: a claim within this time after a holder's renewal is admitted by that holder's reservation.
+/// R24.7: for this long after a holder's renewal, the holder's reservation also allows the claim of a successor.
 [<Literal>]
 let private SuccessionTime = 3L * LeaseState.Second
 
@@ -85,7 +85,8 @@ let isAdmitted (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
 
     step.Rows.IsAdmitted || List.exists followsHolder poll.Replies
 
-/// R22.9: the former voters that run out of reach, if one of them was wrongly taken for ended and they may have a quorum of their list.
+/// R22.9: returns the former voters that run but are unreachable, if one of them was wrongly believed to have ended and they may be a quorum of the former
+/// list.
 let revived (step: LeaseContext<'Id>) : 'Id[] =
     let former = step.Roster.FormerVoters
 

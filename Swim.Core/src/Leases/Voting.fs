@@ -1,17 +1,19 @@
-/// What a member learns from the others, and what it promises to them (R22.1 to R22.4).
+/// R22.1 to R22.4: how a member answers lease requests, and what it learns from requests and replies. A member that grants a claim or a renewal promises to
+/// grant the lease to no other member for a time.
 module internal Swim.Core.Leases.Voting
 
 open System
 open Swim.Core.Leases.Departures
 
-/// Numbers are times of day in milliseconds, and no clock is wrong by a thousand years.
+/// How far a lease number may be ahead of this member's clock. Lease numbers are times of day in milliseconds, and no clock is wrong by a thousand years.
 [<Literal>]
 let private MaxLead = 1000L * 365L * TimeSpan.MillisecondsPerDay
 
 [<Literal>]
 let MaxPromiseTime = 3L * TimeSpan.TicksPerDay
 
-/// R22.4: the limit moves with the clock, so a claim above the highest number that was accepted is accepted too.
+/// R22.4: whether a lease number is at most `MaxLead` ahead of the clock. The limit moves with the clock, so a claim just above the highest accepted number is
+/// accepted too.
 let private isPlausible (step: LeaseContext<'Id>) (number: int64) : bool = number <= step.TimeOfDay + MaxLead
 
 let private noteNumber (step: LeaseContext<'Id>) (number: int64) : unit =
@@ -32,7 +34,7 @@ let private newsOf (state: LeaseState<'Id>) : News<'Id> =
         IsStopping = state.Jobs = 0
     }
 
-/// Whether a member in this state would still tell what it has told.
+/// Whether the news that a member has sent still matches the member's state.
 let isCurrent (state: LeaseState<'Id>) (told: News<'Id>) : bool =
     let areSame (departures: struct ('Id * AwakeTime) list) (others: 'Id[]) : bool =
         departures.Length = others.Length && Array.forall (isIn departures) others
@@ -58,7 +60,7 @@ let request
         Released = step.Vote.Released
     }
 
-/// Whether requests go to a member: they go to this one, the voters, and those that may become voters.
+/// Whether lease requests go to a member. They go to this member, to the voters, and to the candidates that may become voters.
 let isAddressee (step: LeaseContext<'Id>) (other: 'Id) : bool =
     other = step.Self
     || (not (isIn step.Roster.Ended other)
@@ -76,7 +78,7 @@ let addressees (step: LeaseContext<'Id>) : 'Id[] =
 
     all.ToArray()
 
-/// R22.6: the report of the latest holder stands, and of its reports the last.
+/// R22.6: stores a progress report if it is from a later holder than the known report, or is a later report of the same holder.
 let takeProgress (step: LeaseContext<'Id>) (progress: ILeaseProgress) : unit =
     let isNewer (known: ILeaseProgress) : bool =
         progress.Number > known.Number
@@ -126,7 +128,8 @@ let takeReply (step: LeaseContext<'Id>) (sender: 'Id) (reply: Reply<'Id>) : unit
     noteNumber step reply.HighestNumber
     takeNews step sender reply.News
 
-/// The successor's claim may arrive before the release itself, so each request says which lease was released last.
+/// Records which lease number was released last, and ends a promise for that number. Each request carries the number, because the successor's claim may arrive
+/// before the release itself.
 let private takeReleased (step: LeaseContext<'Id>) (released: int64) : unit =
     if released > step.Vote.Released && isPlausible step released then
         step.Vote <- { step.Vote with Released = released }
@@ -161,8 +164,8 @@ let private promiseTo (step: LeaseContext<'Id>) (sender: 'Id) (granted: Request<
             HighestGranted = max vote.HighestGranted granted.Number
         }
 
-/// R22.4: both sides of a long partition may have chosen the same number, so that neither electorate is newer. The holder that gets the
-/// other's renewal gives up, and its release makes the other give up too.
+/// R22.4: gives up the lease if another holder has the same lease number. Both sides of a long partition may have chosen the same number, so that neither
+/// electorate is newer. The holder that gets the other's renewal gives up, and its release makes the other holder give up too.
 let private yieldToEqual (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : unit =
     match step.Role with
     | Role.Holding tenure when sender <> step.Self ->
@@ -231,7 +234,7 @@ let wouldRepeat
     && reply.HighestNumber = state.Vote.Highest
     && isCurrent state reply.News
 
-/// R22.11: the member has granted the renewal again at that time, in this state.
+/// R22.11: extends the promise to a holder, because this member has granted the holder's renewal again at the time `at`.
 let repeatPromise
     (state: LeaseState<'Id>)
     (holder: 'Id)

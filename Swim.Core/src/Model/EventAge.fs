@@ -12,15 +12,15 @@ type internal AgeCarriage =
     /// This packet has no age, like each packet of an earlier release.
     | Omitted = 2uy
 
-/// R17.11: how old an event was when it reached this member, and when that was. Clocks differ, so only durations travel. The step has no
-/// clock, so the codec of a host makes this value when it reads an event, and adds the time since then when it writes one.
+/// R17.11: how old an event was when it reached this member, and when it arrived. Packets carry only durations, because clocks differ. The core has no clock,
+/// so the host's codec creates this value when it reads an event, and adds the time since the arrival when it writes the event.
 [<Sealed; AllowNullLiteral>]
 type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage) =
 
     /// For how many milliseconds this member had been running when the event arrived, or when it published the event itself.
     member _.ArrivedAt: int64 = arrivedAt
 
-    /// The milliseconds from the publication until then.
+    /// The milliseconds from the event's publication until its arrival.
     member _.AtArrival: int64 = atArrival
 
     member _.Carriage: AgeCarriage = carriage
@@ -31,10 +31,10 @@ type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage
     /// Whether the event was published after this member started, and at most three seconds ago. Gossip may still be spreading such an event.
     member age.IsNews: bool = atArrival <= 3000L && not age.PrecedesStart
 
-    /// The age in milliseconds when the member has been running for so many.
+    /// Returns the event's age in milliseconds at the time when this member has been running for `uptime` milliseconds.
     member _.At(uptime: int64) : int64 = atArrival + max 0L (uptime - arrivedAt)
 
-    /// What remains at the arrival of a time that counts from the publication.
+    /// Returns how much of a duration that began with the publication remained when the event arrived.
     member _.Remaining(whole: TimeSpan) : TimeSpan =
         max TimeSpan.Zero (whole - TimeSpan.FromMilliseconds atArrival)
 
@@ -45,6 +45,6 @@ module internal EventAge =
     [<Literal>]
     let Key = "swim:age"
 
-    /// The bytes of the content of that answer.
+    /// The size of the encoded age in bytes.
     [<Literal>]
     let Size = 4

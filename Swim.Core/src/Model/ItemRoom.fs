@@ -4,7 +4,7 @@ open System
 open System.Runtime.CompilerServices
 open Swim
 
-/// How much of the table something takes, or may take.
+/// An amount of space in the table of shared items, either used or allowed.
 [<Struct; IsReadOnly; NoComparison>]
 type internal Usage =
     {
@@ -23,7 +23,7 @@ type internal Usage =
 
     member usage.IsWithin(bound: Usage) : bool = usage.Items <= bound.Items && usage.Length <= bound.Length
 
-/// R17.10: what the parts of the table take. Each part has room of its own, so that a full one does not keep the others out.
+/// R17.10: the space that each part of the table uses. Each part has its own limit, so that a full part does not block the others.
 [<NoComparison>]
 type internal TableUsage =
     {
@@ -33,7 +33,7 @@ type internal TableUsage =
         Removals: Usage
         /// Swim's own states.
         Reserved: Usage
-        /// Events, what is remembered of them, and the answers to them that wait.
+        /// Events, the records of past events, and the waiting answers to events.
         Events: Usage
     }
 
@@ -42,12 +42,12 @@ type internal TableUsage =
 
     member usage.States: Usage = usage.Keys.Plus usage.Reserved
 
-/// Who wants room for an item.
+/// Says why an item is to be stored, which decides the limit that applies.
 [<RequireQualifiedAccess>]
 type internal RoomClaim =
-    /// The application of this member adds it, and can be told that there is no room.
+    /// This member's application adds the item, and can be told that the table is full.
     | Own
-    /// Another member has acknowledged it, or it is a removal, or Swim itself needs it.
+    /// Another member has acknowledged the item, or the item is a removal, or Swim itself needs the item.
     | Granted
     /// A recording from before R17.10 is replayed, in which all states share one limit.
     | Earlier
@@ -56,7 +56,7 @@ type internal RoomClaim =
 [<RequireQualifiedAccess>]
 module internal ItemRoom =
 
-    /// What the application's states may take when this member adds one, and so may the events.
+    /// The limit of the application's states when this member adds a state. Events have a separate limit of the same size.
     let standard: Usage =
         { Items = SharedItem.MaxItems / 2; Length = SharedItem.MaxTotalLength / 2L }
 
@@ -68,7 +68,7 @@ module internal ItemRoom =
             Events = Usage.Nothing
         }
 
-    /// The usage after so many more items like this one, or fewer, with so many more bytes.
+    /// Adds `items` and `length`, which may be negative, to the part of the usage to which `item` belongs.
     let private add (item: SharedItem<'Id>) (items: int) (length: int) (usage: TableUsage) : TableUsage =
         let more = { Items = items; Length = int64 length }
 
@@ -87,7 +87,7 @@ module internal ItemRoom =
     let excluding (item: SharedItem<'Id>) (usage: TableUsage) : TableUsage =
         add item -1 -item.Content.Length usage
 
-    /// Whether no part is larger than any sequence of items can make it.
+    /// Whether each part of the table is within its hard limit, which is a multiple of `room`.
     let isBounded (room: Usage) (usage: TableUsage) : bool =
         usage.Values.IsWithin(room.Times 2)
         && usage.Keys.IsWithin(room.Times 4)
@@ -99,12 +99,12 @@ module internal ItemRoom =
         let largest = { Items = 1; Length = int64 SharedItem.MaxLength }
         not ((usage.Values.Plus largest).IsWithin(room.Times 2))
 
-    /// Whether a part stays within a bound, or does not grow where it exceeds that already.
+    /// Whether a part stays within a bound, or at least does not grow if it exceeds the bound already.
     let private fits (bound: Usage) (before: Usage) (after: Usage) : bool =
         after.Items <= max bound.Items before.Items
         && after.Length <= max bound.Length before.Length
 
-    /// Whether there is room for an item with its content, in place of the `known` one about the same thing.
+    /// Whether the table has room for an item with its content, after the `known` item that it replaces is removed.
     let admits
         (room: Usage)
         (claim: RoomClaim)

@@ -1,6 +1,6 @@
 namespace Swim.Core
 
-/// The rules that a member has. Only the replay of an earlier release's recording has older ones, which have higher numbers.
+/// The set of protocol rules that a member follows. Older editions have higher numbers, and serve only to replay recordings of earlier releases.
 type internal RuleEdition =
     /// All rules.
     | Current = 0uy

@@ -4,9 +4,9 @@ open Swim
 
 /// A closed port ends a suspicion (R14.12).
 ///
-/// A suspicion lasts for seconds because a silent member may only be slow, and a slow process still has its port. But a firewall that rejects
-/// packets also reports a closed port. So the report counts only for a member that a helper has failed to reach too: a helper would have
-/// reached it past a rejecting link, and no helper could have told us anything through a firewall around ourselves.
+/// A suspicion lasts for seconds because a silent member may only be slow. A slow process still has its port, so a closed port indicates a crash. But a
+/// firewall that rejects packets also reports a closed port. The report therefore counts only if a helper, which probes on our behalf, has failed to reach the
+/// member too. A helper would have got past one rejecting link, and no helper could have answered us through a firewall around ourselves.
 [<RequireQualifiedAccess>]
 module internal Crashes =
 
@@ -20,15 +20,15 @@ module internal Crashes =
             if not (isNull row.Suspicion) && row.Incarnation = target.Incarnation then
                 Suspicions.set step position row.Slot (row.Suspicion.Unreachable())
 
-    /// The host reports that the port of this member is closed.
+    /// Handles the host's report that a member's port is closed: declares the member Down if it is a suspect that a helper has failed to reach too.
     let portClosed (step: StepContext<'Id>) (identity: 'Id) : unit =
         let position = MemberTable.findActive step.Identities identity step.State.Members
 
-        // A mistake must be open to refutation.
+        // The report may be wrong, so it counts only if the member could refute being Down.
         if position >= 0 && step.MayJudge && not step.DownIsFinal then
             let row = step.State.Members.Rows[position]
 
-            // A link that has last needed helpers may be one that rejects our datagrams, whether the member runs or not.
+            // Ignore the report if the link has recently needed helpers, because such a link may reject our datagrams although the member runs.
             if not (isNull row.Suspicion) && row.Suspicion.IsUnreachable && row.LinkFaults = 0uy then
                 let record = MemberRecord.down identity row.Incarnation
                 Merging.update step UpdateOrigin.closedPort &record |> ignore

@@ -3,18 +3,19 @@ namespace Swim.Core
 open System
 open Swim
 
-/// How a member forgets an event, so that it takes no room and is still not told twice (R17.2).
+/// R17.2: how a member forgets an event, so that the event frees its space and is still not delivered twice. The event first becomes spent, which drops its
+/// content. Later only a trace remains, which records the latest forgotten event of the publishing member.
 [<RequireQualifiedAccess>]
 module internal ForgettingEvents =
 
-    /// R17.2: whether an event was forgotten, or is older than one of the same member that was.
+    /// R17.2: whether an event was forgotten, or is older than a forgotten event of the same member.
     let wasForgotten (step: StepContext<'Id>) (event: SharedItem<'Id>) : bool =
         let items = step.State.Shared.Items
         let trace = ItemTable.trace event
         let position = ItemTable.find step.Identities trace items
         position >= 0 && not (ItemTable.isNewer step.Identities items[position] trace)
 
-    /// R17.2: removes what is at a position of the table, and leaves a trace of it if it is the latest of its member.
+    /// R17.2: removes the event at a position of the table, and stores a trace of it unless its publisher has a later trace.
     let private bury (step: StepContext<'Id>) (position: int) : unit =
         let shared = step.State.Shared
         let trace = ItemTable.trace shared.Items[position]
@@ -28,8 +29,7 @@ module internal ForgettingEvents =
         else
             step.SetShared { shared with Items = items }
 
-    /// R17.2: an event is not fresh any more: it is remembered for as long again, and then as the latest of its member, so
-    /// that it is not told twice.
+    /// R17.2: handles the timer of an event. A fresh event becomes spent for another `Freshness`, a spent event is replaced by a trace, and a trace is removed.
     let forget (step: StepContext<'Id>) (owner: 'Id) (version: uint64) : unit =
         let event = SharedItem(SharedItemKind.Event, "", owner, version, 0, ReadOnlyMemory.Empty)
         Answering.release step event

@@ -6,7 +6,7 @@ open Swim
 [<RequireQualifiedAccess>]
 module internal ItemQueue =
 
-    /// The slot of what waits to be passed on about the same thing, or -1.
+    /// Returns the slot of the queued item that `item` would replace, or -1.
     let slotOf (step: StepContext<'Id>) (item: SharedItem<'Id>) : int =
         let queue = step.State.Shared.Queue
 
@@ -14,7 +14,7 @@ module internal ItemQueue =
         |> SlotIndex.findWhere (ItemTable.hashOf step.Identities item) (fun slot ->
             ItemTable.isSameThing step.Identities queue.Entries[slot].Item item)
 
-    /// Queues an item in place of an older one about the same thing. One that no datagram has room for becomes a notice.
+    /// Queues an item in place of an older version. An item that is too large for a datagram is queued as a notice, which has no content.
     let enqueue (step: StepContext<'Id>) (item: SharedItem<'Id>) : unit =
         let most = Sending.mostOf step PacketChannel.Datagram
         let room = Answering.roomIn step most step.State.Identity Message.items
@@ -50,7 +50,7 @@ module internal ItemQueue =
                 if chosen.Count > 0 then
                     Sending.sendItems step Message.items destination PacketChannel.Datagram chosen
 
-    /// R17.2, R17.4: what is spent is not passed on.
+    /// R17.2, R17.4: removes an item from the queue, because a spent item is no longer gossiped.
     let withdraw (step: StepContext<'Id>) (event: SharedItem<'Id>) : unit =
         let queue = step.State.Shared.Queue
         let slot = slotOf step event

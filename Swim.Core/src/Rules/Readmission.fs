@@ -2,18 +2,18 @@ namespace Swim.Core
 
 open Swim
 
-/// The return of a forgotten member that has reused its identity (R12.15). Its packets look like delayed ones, and the gossip
-/// about it looks like stale gossip. So a member that holds its tombstone believes neither, and asks the member itself.
+/// R12.15: the return of a forgotten member that has reused its identity. Its packets look like delayed packets, and the gossip about it looks stale. So a
+/// member that has a tombstone (the record of a forgotten Down member) for that identity believes neither, and asks the returning member directly.
 [<RequireQualifiedAccess>]
 module internal Readmission =
 
-    /// Whether an identity that was Down at this incarnation can pass its tombstone neither by renewing nor by refuting.
+    /// Whether an identity that was Down at this incarnation can overcome its tombstone neither by renewing the identity nor by refuting.
     let hasNoOtherWay (step: StepContext<'Id>) (identity: 'Id) (incarnation: uint16) : bool =
         RuleEdition.hasReadmission step.State.RuleEdition
         && (step.DownIsFinal || incarnation = MemberRecord.Highest)
         && (step.Identities.Renew identity).IsNone
 
-    /// Whether exactly this identity has a tombstone that only its own word can lift.
+    /// Whether exactly this identity has a tombstone that only a message from the member itself can lift.
     let mayBeReused (step: StepContext<'Id>) (identity: 'Id) : bool =
         match Tombstones.tryFind step.Identities identity step.State.Tombstones with
         | ValueSome stone ->
@@ -27,7 +27,7 @@ module internal Readmission =
         if step.State.Connection <> ConnectionState.Defunct then
             Sending.send step identity Message.announce
 
-    /// Answers a packet whose sender may have been reused.
+    /// Handles a packet whose sender may have reused its identity: asks the sender whether it takes part, and may acknowledge its Ping.
     let askSender (step: StepContext<'Id>) (packet: inref<Packet<'Id>>) : unit =
         let source = packet.Header.Source
 
@@ -38,8 +38,8 @@ module internal Readmission =
         if not (Seq.exists isFarewell packet.Updates) then
             ask step source
 
-            // The sender would otherwise suspect us. With syncs it repeats the Ping over a stream (R16.5), and a stranger's
-            // datagram has no room for a second answer (R18.4).
+            // Acknowledge a Ping, because the sender would otherwise suspect us. With syncs the sender repeats the Ping over a stream (R16.5), and an unknown
+            // sender's datagram has no room for a second answer (R18.4).
             if
                 packet.Header.Kind = MessageKind.Ping
                 && step.State.Connection <> ConnectionState.Defunct
@@ -57,8 +57,8 @@ module internal Readmission =
 
         updates |> Seq.tryFind isRumoured |> Option.iter (fun record -> ask step record.Identity)
 
-    /// What a sync answers to an active record at the address of a buried identity that may have been reused. The tombstone's Down
-    /// would end that member again at those that have readmitted it, so the answer is one that can be refuted.
+    /// Returns what a sync answers to an active record at an address whose tombstoned identity may have been reused. The answer is a record that the member can
+    /// refute, because the tombstone's Down would end the member again at the peers that have readmitted it.
     let doubt (step: StepContext<'Id>) (buried: 'Id) (told: MemberRecord<'Id>) : MemberRecord<'Id> voption =
         let record = MemberRecord.normal step.DownIsFinal told
 
@@ -67,7 +67,7 @@ module internal Readmission =
             && step.Identities.WinsAddressConflict(record.Identity, buried)
 
         if isNewer then
-            // It lacked only room in the table (R18.4), and the tombstone says nothing about it.
+            // The newer identity lacked only room in the table (R18.4), and the tombstone says nothing about it.
             ValueNone
         elif record.Status = MemberStatus.Suspect && not step.DownIsFinal then
             ValueSome(MemberRecord.down record.Identity record.Incarnation)
