@@ -12,7 +12,7 @@ internal sealed record CheckedJob(string Name, string KeyName, JobSchedule? Sche
 /// </summary>
 internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock) : IHealthCheck
 {
-    // The state with the end of a run may take this long to arrive.
+    // How long the shared state with the end of a run may take to arrive.
     private static readonly TimeSpan StateDelay = TimeSpan.FromSeconds(10);
 
     public Task<HealthCheckResult> CheckHealthAsync(

@@ -107,8 +107,8 @@ public static class PartitioningBuilderExtensions
                 own.LastRunFile is { } file ? Path.GetFullPath(file) : null
             );
 
-            // An agent or another service may be the oldest member. Jobs without a schedule share their turn with members of
-            // earlier releases, which have no such tag.
+            // The tag keeps the job from an agent or another service that is the oldest member. Jobs without a schedule get no tag, because they share their
+            // election with members of earlier releases, which have no such tag.
             var tag = $"job.{own.Name}";
             registered.AddTag(tag, isNeeded: own.RunOnEachSide);
             own.Tag = tag;
@@ -283,7 +283,9 @@ public static class PartitioningBuilderExtensions
     private static ClusterOwnership Ownership(IServiceProvider services, string name) =>
         services.GetRequiredKeyedService<ClusterOwnership>(name);
 
-    /// <summary>A service may save the work of a run when it is disposed, so a run has not succeeded if that fails.</summary>
+    /// <summary>
+    /// Returns the function that runs a job in a new scope. A run fails if the disposal of its scope fails, because a service may save the work only then.
+    /// </summary>
     private static Func<CancellationToken, Task> WorkOf<TJob>(
         IServiceProvider services,
         string cluster,

@@ -4,13 +4,16 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The jobs, leaders and workers that were registered for one cluster. A search of the services for each of thousands would be slow.</summary>
+/// <summary>
+/// The jobs, leaders and workers that were registered for one cluster. They are tracked here because searching the services for each of thousands would be
+/// slow.
+/// </summary>
 internal sealed class RegisteredJobs
 {
     // The tags of jobs may take a quarter of the metadata. A tag has four bytes for its lengths.
     private const int MaxTagBytes = 16 << 10;
 
-    // Each kind has 256 leases, and its failures must fit into the member's report for the dashboard.
+    // The most kinds of keyed workers, because each kind has 256 leases, and its failures must fit into the member's report for the dashboard.
     private const int MaxKindsOfWorkers = 16;
 
     private static readonly ConditionalWeakTable<IServiceCollection, Shared> OfServices = [];
@@ -81,13 +84,13 @@ internal sealed class RegisteredJobs
         );
     }
 
-    /// <summary>Returns false if any cluster has that leader, because its name is the key of a service.</summary>
+    /// <summary>Registers a leader's name. Returns false if any cluster already has the name, because the name is the key of a service.</summary>
     public bool TryAddLeader(string name) => _shared.Leaders.Add(name);
 
     /// <summary>Returns false if a job of this class was registered before.</summary>
     public bool TryAddClass(Type job) => _shared.Classes.Add(job);
 
-    /// <summary>Refuses the value of an option that another job with a schedule has.</summary>
+    /// <summary>Records the value of an option, and throws if another job with a schedule has the same value.</summary>
     public void Claim(string option, string? value) =>
         Bounds.Require(
             value is null || _claims.Add((option, value)),
@@ -95,7 +98,10 @@ internal sealed class RegisteredJobs
             $"is '{value}' for two jobs with a Schedule, which would take each other's runs for their own. Give each its own"
         );
 
-    /// <summary>Gives the member the tag of a job. A job with a lease needs it only beside members without one, so it may go without.</summary>
+    /// <summary>
+    /// Gives the member the tag of a job, if the tag is needed or the tags still have room. A job with a lease needs its tag only beside members without
+    /// leases.
+    /// </summary>
     public void AddTag(string tag, bool isNeeded)
     {
         _tagBytes += System.Text.Encoding.UTF8.GetByteCount(tag) + LeaseSettings.TagValue.Length + 4;

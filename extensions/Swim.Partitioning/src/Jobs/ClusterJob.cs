@@ -87,7 +87,7 @@ public static class ClusterJob
     internal static JobRunRecord[] RunsIn(SwimSnapshot<NodeIdentity> snapshot, string keyName) =>
         AsSeenIn(snapshot, JobState.Read(JobState.BytesIn(snapshot, keyName).Span)?.Runs ?? []);
 
-    /// <summary>Gives a run at a member that is gone an unknown outcome.</summary>
+    /// <summary>Returns the runs, with the outcome Unknown for each unfinished run whose member is no longer active.</summary>
     internal static JobRunRecord[] AsSeenIn(SwimSnapshot<NodeIdentity> snapshot, JobRunRecord[] runs) =>
         Array.ConvertAll(
             runs,
@@ -158,7 +158,9 @@ public static class ClusterJob
         return CancelRun.RunAsync(cluster, name, cancellationToken);
     }
 
-    /// <summary>The member behind a cluster of the application is known only once that has started, which its first event shows.</summary>
+    /// <summary>
+    /// Runs a job on a cluster object that wraps a member. The method waits for the first event, because the member is known only after it has started.
+    /// </summary>
     private static async Task RunAtWrapperAsync(ISwimCluster cluster, JobSetup setup, CancellationToken stop)
     {
         try

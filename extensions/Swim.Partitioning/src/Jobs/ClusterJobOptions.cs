@@ -13,7 +13,7 @@ namespace Swim.Partitioning;
 /// </summary>
 public sealed class ClusterJobOptions
 {
-    // With its prefix it is the key of a state.
+    // The longest job name, because the name with its prefix must fit into the key of a state.
     private const int MaxNameLength = 76;
 
     private static readonly TimeSpan TestSettleTime = TimeSpan.FromMilliseconds(500);
@@ -165,12 +165,12 @@ public sealed class ClusterJobOptions
     public Func<JobRun, CancellationToken, ValueTask<JobLock?>>? AcquireLock { get; set; }
 
     /// <summary>
-    /// The tag by which members without leases know who has this job; null if it has none. It is part of <see cref="Filter"/>. Only the
-    /// first jobs of a member have room for theirs.
+    /// The tag by which members without leases know which members have this job; null if the job has none. The tag is part of <see cref="Filter"/>. A member's
+    /// metadata has room for the tags of only its first jobs.
     /// </summary>
     internal string? Tag { get; set; }
 
-    /// <summary>Records the steps of the lease, so that the model can follow them.</summary>
+    /// <summary>Receives each step of the lease, so that a test can check the steps against a model.</summary>
     internal LeaseObserver<NodeIdentity>? LeaseObserver { get; set; }
 
     internal MemberFilter FilterWithoutTag() =>
@@ -183,8 +183,8 @@ public sealed class ClusterJobOptions
             };
 
     /// <summary>
-    /// A voter waits a quarter longer than the lease lasts, for the drift of clocks and the end of the run. A settle time above the default
-    /// says that the run needs longer.
+    /// Returns the settings of the job's lease. A voter's promise lasts a quarter longer than the lease, to allow for clock drift and for the end of the run. A
+    /// settle time above the default replaces that quarter if it is longer, because the run then needs more time to end.
     /// </summary>
     internal LeaseSettings LeaseSettingsOf(JobIdentity job)
     {
@@ -208,7 +208,7 @@ public sealed class ClusterJobOptions
         return copy;
     }
 
-    /// <summary>Makes a copy of its own, which the caller cannot change, and checks it.</summary>
+    /// <summary>Checks the options, and returns a copy that the caller cannot change.</summary>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     internal ClusterJobOptions Checked()
     {

@@ -16,7 +16,7 @@ internal interface IJobEffects
 
     void Cancel();
 
-    /// <summary>A run has ended.</summary>
+    /// <summary>Records a run that has ended in the metrics.</summary>
     void Count(JobRunRecord run);
 
     /// <summary>Keeps the stack trace of a run that has failed.</summary>
@@ -25,25 +25,27 @@ internal interface IJobEffects
     /// <summary>Gives a hint about the job, or withdraws it if the text is null.</summary>
     void Hint(SwimHintKind kind, string? text);
 
-    /// <summary>Logs why the job waits. Without a warning, that is left out if the reason soon changes.</summary>
+    /// <summary>Logs why the job waits. An entry that is no warning is dropped if the reason changes soon.</summary>
     void LogWait(string reason, bool isWarning);
 
-    /// <summary>That reason no longer holds.</summary>
+    /// <summary>Reports that a reason for waiting no longer holds.</summary>
     void EndWait(string reason);
 
-    /// <summary>Tells all members of a run, of this member or of another. It replaces no value of the application.</summary>
+    /// <summary>Writes a job's last run, of this member or of another, to the shared state. A value of the application is never replaced.</summary>
     void Share(string key, RunMark lastRun, bool isOwn);
 
-    /// <summary>Sets a key, unless it has a value that must not be replaced. A run may have set the key since this step has looked at it.</summary>
+    /// <summary>
+    /// Sets a key if <paramref name="mayReplace"/> allows it for the current value, because a run may have set the key since this step has read it.
+    /// </summary>
     void Publish(string key, byte[] state, Func<ReadOnlyMemory<byte>, bool> mayReplace);
 
-    /// <summary>Keeps a run for the next process.</summary>
+    /// <summary>Saves the last run to the file, for the next process.</summary>
     void Save(RunMark lastRun, AppliedSchedule? schedule);
 }
 
-/// <summary>What a job knows of its member, which has started, at one moment.</summary>
+/// <summary>What a job knows of its started member during one step.</summary>
 /// <param name="Member">The view of the member.</param>
-/// <param name="Obstacle">Why it cannot tell the others all of its jobs, or this one; null if it can.</param>
+/// <param name="Obstacle">Why the member cannot announce this job or all of its jobs to the others; null if it can.</param>
 /// <param name="Elapsed">The time by a clock that never jumps.</param>
 /// <param name="Now">The time of day.</param>
 internal readonly record struct JobView(

@@ -8,12 +8,15 @@ namespace Swim.Partitioning;
 /// <summary>Tells a job from others, and names its lease and its states. Hashes keep those names short.</summary>
 /// <param name="Name">The name in the log, in states and for <see cref="ClusterJob.RunNowAsync"/>.</param>
 /// <param name="Family">The hash that jobs with this name have in common.</param>
-/// <param name="Kind">The hash of its class if that gave it the name, and otherwise of nothing.</param>
+/// <param name="Kind">
+/// The hash of the job's class if the class gave the job its name, the hash of the filter for a function without a name, and otherwise the hash of an empty
+/// text.
+/// </param>
 internal sealed record JobIdentity(string Name, string Family, string Kind)
 {
     private const int MaxNameInKey = 76;
 
-    // Each of thousands of jobs asks about the same offers.
+    // The lookup is cached per offer, because each of thousands of jobs asks about the same offers.
     private static readonly ConditionalWeakTable<MemberOffer, ILookup<string, string>> KindsByFamily = [];
 
     public LeaseId LeaseId => new(Convert.ToUInt64(Family, 16), Convert.ToUInt64(Kind, 16));
@@ -24,10 +27,10 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     /// <summary>The capability of a member that has the job, and runs it without a lease.</summary>
     public string TurnName => $"swim:turn/{Family}/{Kind}";
 
-    /// <summary>Whether its run is a leadership. Members of earlier releases know no leaders.</summary>
+    /// <summary>Whether the job is a leader election. Members of earlier releases know no leaders.</summary>
     public bool IsLeader { get; private init; }
 
-    /// <summary>For a further filter of a job, the lease of the first; otherwise null.</summary>
+    /// <summary>For a job that differs from an earlier job only in its filter, the lease name of the earlier job; otherwise null.</summary>
     private string? PlainLeaseName { get; init; }
 
     public static JobIdentity Named(string name) => new(name, HashOf(name), HashOf(""));
@@ -40,8 +43,8 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
         );
 
     /// <summary>
-    /// The name of a function may differ between two builds or two members, which must still run it only once. So all functions without a name
-    /// and with one filter share a lease.
+    /// Returns the identity of a function without a name. All such functions with the same filter share a lease, because a method's name may differ between two
+    /// builds or members that must still run the job only once.
     /// </summary>
     public static JobIdentity OfFunction(string method, MemberFilter filter) =>
         new(method, HashOf("\0function"), HashOf(FilterText.Of(filter)));
@@ -61,7 +64,7 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public static string KeyNameOf(string name) =>
         name.Length <= MaxNameInKey ? name : $"{name[..(MaxNameInKey - 17)]}~{HashOf(name)}";
 
-    /// <summary>The name under which it keeps its states beside a different job of the same name.</summary>
+    /// <summary>The name under which this job keeps its states if a different job has the same name.</summary>
     public string OwnKeyName => KeyNameOf($"{Name}~{Kind}");
 
     /// <summary>Whether a member has a different job of the same name.</summary>
@@ -83,7 +86,9 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public bool MayRunAt(MemberMetadata member) =>
         member.Offer.Subscriptions.ContainsKey(LeaseName) || RunsWithoutLeaseAt(member);
 
-    /// <summary>During a deployment that adds a filter in front, an old member runs this job under the plain lease.</summary>
+    /// <summary>
+    /// Whether a member runs this job under the lease name without a filter. An old member does so during a deployment that registers another filter first.
+    /// </summary>
     private bool HasOnlyPlainLease(MemberMetadata member) =>
         PlainLeaseName is not null
         && member.Offer.Subscriptions.ContainsKey(PlainLeaseName)

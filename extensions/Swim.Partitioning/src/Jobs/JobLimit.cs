@@ -5,7 +5,9 @@ namespace Swim.Partitioning;
 /// <summary>Counts the jobs and leaders of one member, and refuses those for which there is no room. Any thread may use it.</summary>
 internal sealed class JobLimit
 {
-    /// <summary>A job with a schedule uses two of the cluster's 32,768 states. This leaves 2,768 for the application.</summary>
+    /// <summary>
+    /// The most jobs and leaders of a member. A scheduled job uses two of the cluster's 32,768 states, which leaves 2,768 for the application.
+    /// </summary>
     public const int MaxJobs = 15_000;
 
     private int _count;

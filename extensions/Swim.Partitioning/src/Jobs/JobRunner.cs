@@ -7,8 +7,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// One job at one member. It steps the <see cref="JobTurns"/> and carries out their effects. At its end it waits for the run, tells the others
-/// of it, and hands the lease over, so that the next member begins after it.
+/// Drives one job at one member: steps its <see cref="JobTurns"/> and carries out the effects. When the runner stops, it waits for the run, tells the other
+/// members of the run's end, and only then releases the lease, so that the next holder begins after the run.
 /// </summary>
 internal sealed class JobRunner : LeasedExtension, IJobEffects
 {
@@ -37,7 +37,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         _saver = new LastRunSaver(effects, setup.File ?? file, EndIfDone);
     }
 
-    /// <summary>Any thread may read it, and the properties that follow.</summary>
+    /// <summary>The job's identity. Any thread may read this property and the properties that follow.</summary>
     public JobIdentity Job => _setup.Identity;
 
     /// <inheritdoc cref="JobTurns.KeyName"/>
@@ -82,7 +82,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         using var stopping = stop.Register(End);
         await driver.Shared._ended.Task.ConfigureAwait(false);
 
-        // A member that drains has handed the job over. A caller that repeats this call until it is cancelled would begin it again here.
+        // Wait for the member's stop, because a caller that repeats this call would otherwise restart a job that a draining member has handed over.
         var stopped = driver.Shared._stopped.Task;
         await stopped.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await member
@@ -208,10 +208,10 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     void IJobEffects.EndWait(string reason) => Jobs.WaitLog.Withdraw(Job, reason);
 
-    /// <summary>If it fails, a later step tries again.</summary>
+    /// <summary>Writes the last run to the shared state. If the write fails, a later step tries again.</summary>
     void IJobEffects.Share(string key, RunMark lastRun, bool isOwn)
     {
-        // The last run of a file must not replace a later one that has not arrived yet.
+        // A last run that is not this member's own waits for the sync, because it must not replace a later run that has not arrived yet.
         if ((key, lastRun) != _sharing && (isOwn || View is { Phase: MemberPhase.Joined, AwaitsSync: false }))
         {
             _sharing = (key, lastRun);
@@ -337,7 +337,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Effects.Defer(_ended.SetResult);
     }
 
-    /// <summary>It runs on any thread, under the lock of the lease's keeper.</summary>
+    /// <summary>Handles a change of the lease. The method runs on any thread, under the lock of the lease's keeper.</summary>
     private void LeaseChanged(LeaseStatus status)
     {
         _work.OnLeaseChanged(status);

@@ -16,7 +16,7 @@ internal sealed record JobSetup(
     /// <summary>How long a member that stops waits for the run; null for its <c>LeaveTimeout</c>.</summary>
     public TimeSpan? FinishTime { get; init; }
 
-    /// <summary>Takes the place of the file of the options, in the virtual cluster.</summary>
+    /// <summary>Replaces the last-run file that the options name, in a simulated cluster.</summary>
     public ILastRunFile? File { get; init; }
 
     /// <summary>The threads on which the application's code begins; null in the virtual cluster, which has only one.</summary>

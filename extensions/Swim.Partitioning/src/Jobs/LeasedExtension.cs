@@ -9,10 +9,10 @@ internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(e
     {
         NotStopping,
 
-        /// <summary>It begins no run, and waits for those under way.</summary>
+        /// <summary>The extension begins no run, and waits for the runs under way.</summary>
         Stopping,
 
-        /// <summary>It waits until the successors have been told of the releases.</summary>
+        /// <summary>The extension waits until the successors have been told of the releases.</summary>
         Releasing,
         Ended,
     }
@@ -27,7 +27,7 @@ internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(e
     /// <summary>Whether the other members have yet to be told of something.</summary>
     protected abstract bool IsReleasing { get; }
 
-    /// <summary>A process that exits does not wait for a run, because the run itself may have called for the exit.</summary>
+    /// <summary>Ends the work if the member stops. A process that exits does not wait for a run, because the run itself may have called for the exit.</summary>
     public sealed override void Finish(Ending ending)
     {
         if (ending == Ending.Stop)
@@ -48,10 +48,12 @@ internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(e
     /// <summary>Cancels the runs and gives the leases up. It can be called more than once.</summary>
     protected abstract void Withdraw();
 
-    /// <summary>Is called once, when nothing is waited for any more.</summary>
+    /// <summary>Frees the extension's resources. Is called once, after all waits have ended.</summary>
     protected abstract void Close();
 
-    /// <summary>A member that has stopped writes nothing and releases nothing, so only the work is waited for then.</summary>
+    /// <summary>
+    /// Closes a stopping extension once its work and its releases have ended. A stopped member waits only for the work, because it can release nothing.
+    /// </summary>
     protected void EndIfDone()
     {
         if (!HasUnfinishedWork || IsBusy)

@@ -40,9 +40,7 @@ internal sealed class MemberJobs(IMemberContext member)
 
     /// <summary>Adds a job.</summary>
     /// <param name="settings">The settings of its lease; null if it wants none.</param>
-    /// <returns>
-    /// Its lease, if it has one. Otherwise why the member cannot tell the others that it runs the job without a lease, unless it can.
-    /// </returns>
+    /// <returns>The job's lease, if it has one. Otherwise the reason, if any, why the member cannot announce that it runs the job without a lease.</returns>
     /// <exception cref="SwimMessageException">The member's offer has no room for its leases.</exception>
     public (Lease? Lease, string? Obstacle) Add(JobRunner runner, LeaseSettings? settings, TimeProvider clock)
     {
@@ -66,7 +64,7 @@ internal sealed class MemberJobs(IMemberContext member)
         }
     }
 
-    /// <summary>Lists a job that is ready to be asked and to report.</summary>
+    /// <summary>Registers a job that is ready for requests and for the dashboard.</summary>
     public void List(JobRunner runner)
     {
         lock (_lock)

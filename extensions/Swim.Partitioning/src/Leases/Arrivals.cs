@@ -7,7 +7,7 @@ internal sealed class Arrivals
 
     public IEnumerable<TimeSpan> Times => _since.Values;
 
-    /// <summary>Returns whether a candidate has come or gone.</summary>
+    /// <summary>Records the current candidates, and returns whether any has come or gone.</summary>
     public bool Update(NodeIdentity[] candidates, TimeSpan now)
     {
         var hasChanged = false;

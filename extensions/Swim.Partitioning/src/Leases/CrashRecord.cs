@@ -4,7 +4,7 @@ namespace Swim.Partitioning;
 
 /// <summary>R22.16: what a holder tells its successors about the crashes during the work of a lease.</summary>
 /// <param name="Count">How many holders in a row have ended during the work.</param>
-/// <param name="IsOpen">Whether the work is under way, so that the end of this holder would be a further crash.</param>
+/// <param name="IsOpen">Whether the work is under way, so that the end of this holder's process would count as a further crash.</param>
 /// <param name="RetryAt">When the wait after the last crash ends; null if there is no wait.</param>
 internal sealed record CrashRecord(
     int Count,

@@ -3,7 +3,10 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Asks the witness and the machines of silent members for evidence. Thousands of leases may want it at once, and share one question.</summary>
+/// <summary>
+/// Asks the witness and the machines of silent members for the evidence that a member needs to found a new list of voters. The requests are rate-limited,
+/// because thousands of leases may want the same evidence at once.
+/// </summary>
 internal sealed class FounderInquiries(IExtensionEffects effects)
 {
     private const long Interval = TimeSpan.TicksPerSecond / 2;
@@ -12,7 +15,7 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
     private AwakeTime _checkAt;
     private AwakeTime _watchAt;
 
-    /// <summary>R24.3: has the rows of the witness read.</summary>
+    /// <summary>R24.3: requests a read of the witness's rows, at most once per interval.</summary>
     public void AskWhoRuns()
     {
         if (effects.AwakeNow >= _watchAt)
@@ -22,7 +25,7 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
         }
     }
 
-    /// <summary>R22.5: has the ports of these members checked.</summary>
+    /// <summary>R22.5: requests a check of whether these members' ports are closed, at most once per member and interval.</summary>
     public void CheckPorts(NodeIdentity[] members)
     {
         if (effects.AwakeNow >= _checkAt)

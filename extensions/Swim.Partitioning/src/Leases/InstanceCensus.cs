@@ -4,9 +4,9 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.5: finds the instances of this service that a founder counts, for one view. A silent instance counts while it may be running behind a
-/// partition, in the sense of the guarantee: until its end is known, or <c>MaxPartitionTime</c> has passed. The
-/// time does not limit a strict member, nor one whose witness shows the instance to be running.
+/// R22.5: finds, for one membership view, the instances of this service that a member must account for before it founds a new list of voters. A silent instance
+/// counts while it may be running behind a partition: until its end is known, or until <c>MaxPartitionTime</c> has passed. That time limit does not apply at a
+/// strict member, or while the witness shows that the instance runs.
 /// </summary>
 internal sealed class InstanceCensus(IMemberContext member, MemberView view, LeaseLists lists)
 {
@@ -14,7 +14,7 @@ internal sealed class InstanceCensus(IMemberContext member, MemberView view, Lea
     private readonly MemberWitness _witness = MemberWitness.Of(member);
     private readonly Dictionary<(string Filter, long? MaxPartitionTime), Counted> _counted = [];
 
-    /// <summary>Whether a silent instance has begun or ceased to count. No change of the view tells of that.</summary>
+    /// <summary>Whether the set of silent instances that count has changed. That can happen without a change of the view.</summary>
     public bool IsOutdated =>
         _counted.Any(one =>
             !FindSilent(one.Value.Filter, one.Key.MaxPartitionTime).SequenceEqual(one.Value.Silent)
@@ -91,7 +91,7 @@ internal sealed class InstanceCensus(IMemberContext member, MemberView view, Lea
             : _ends.HasEnded(process, state);
     }
 
-    /// <summary>An instance without a name, tags or a job publishes no metadata, and still counts.</summary>
+    /// <summary>Whether a process matches the filter. Metadata is not required, because an instance without a name, tags or a job publishes none.</summary>
     private bool Matches(MemberFilter filter, NodeIdentity process) =>
         filter.Matches(Snapshot.GetMetadata(process));
 

@@ -4,8 +4,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// The state of one lease, and what its keeper knows about it. It changes only under the keeper's lock. Other threads may read the state, the
-/// summary, the status and the candidates, each of which is immutable.
+/// The state of one lease, and what the <see cref="LeaseKeeper"/> knows about the lease. The object changes only under the keeper's lock. Other threads may
+/// read the state, the summary, the status and the candidates, each of which is immutable.
 /// </summary>
 internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity> start)
 {
@@ -42,31 +42,31 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
 
     public Census<NodeIdentity> Census { get; private set; } = new([], []);
 
-    /// <summary>The jobs that have a <see cref="Lease"/> for it.</summary>
+    /// <summary>How many jobs have opened a <see cref="Lease"/> for this lease and have not closed it.</summary>
     public int Users { get; set; }
 
-    /// <summary>The time of its entry in the keeper's timers.</summary>
+    /// <summary>The due time of this lease's entry in the keeper's timer queue.</summary>
     public AwakeTime DueAt { get; set; } = AwakeTime.Never;
 
     /// <summary>The renewal that this member grants again with each exchange of its holder; null if there is none.</summary>
     public ImplicitRenewal? Standing { get; set; }
 
-    /// <summary>The link to the other member that has its promise; null if there is none.</summary>
+    /// <summary>The link to the other member to which this member has promised the lease; null if there is none.</summary>
     public LeaseLink? Promised { get; set; }
 
-    /// <summary>How this member has come by its latest lease. It is set before the status tells of that lease.</summary>
+    /// <summary>How this member has last obtained the lease. The value is set before the status reports the lease as held.</summary>
     public Succession Succession { get; private set; }
 
     /// <summary>How long this member has waited for the lease of a silent holder to expire; zero after a release or a visible crash.</summary>
     public TimeSpan ExpiryWait { get; private set; }
 
     /// <summary>
-    /// R22.16: whether this holder repeats work after a crash, and none of the other voters has that report yet. Of two voters, the holder
-    /// is a quorum by itself, so its report could otherwise end with its process.
+    /// R22.16: whether this holder repeats work after a crash, and no other voter has a copy of the crash report yet. With two voters the holder is a quorum by
+    /// itself, so the report could otherwise be lost with the holder's process.
     /// </summary>
     public bool AwaitsCopy { get; private set; }
 
-    /// <summary>Whether it has voters and a known holder. Its steps then read nothing about the members that are neither voters nor candidates.</summary>
+    /// <summary>Whether the lease has voters and a known holder. Its steps then read nothing about members that are neither voters nor candidates.</summary>
     public bool IsSettled =>
         (Summary.Verdict.IsHolds || Summary.Verdict.IsHeldBy) && LeaseProtocol.hasVoters(State);
 
@@ -74,7 +74,7 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
 
     public void RaiseFounded(Founding<NodeIdentity> founding) => Founded?.Invoke(founding);
 
-    /// <summary>Takes its candidates and its census from a view, and returns whether the candidates have changed.</summary>
+    /// <summary>Updates the candidates and the census from a view, and returns whether the candidates have changed.</summary>
     public bool See(LeaseMembers members)
     {
         var before = _candidates;
@@ -83,16 +83,16 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
         return !_candidates.SequenceEqual(before);
     }
 
-    /// <summary>Takes the outcome of a step, and tells the jobs if it concerns them.</summary>
-    /// <param name="members">Has the names of the members.</param>
-    /// <param name="isNews">Whether the jobs are to be told in any case.</param>
+    /// <summary>Stores the outcome of a step, and raises <see cref="Changed"/> if the outcome concerns the jobs.</summary>
+    /// <param name="members">The current view of the members, which supplies their names.</param>
+    /// <param name="isNews">Whether to raise the event even if nothing has changed.</param>
     public void Apply(in LeaseOutcome<NodeIdentity> outcome, LeaseMembers members, bool isNews, AwakeTime now)
     {
         var before = _state;
         _state = outcome.State;
         var isSame = outcome.Summary.Equals(_summary);
 
-        // R22.4: members claim a free lease one after the other, which a fake clock with long steps would not show.
+        // R22.4: slow a test's clock while the lease is free, because long steps would hide that members claim one after the other.
         if (before.Pace.FreeSince is null && _state.Pace.FreeSince is not null)
         {
             members.TestHost?.SlowClock();
@@ -140,7 +140,9 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
             );
     }
 
-    /// <summary>Only a new holder reads the crashes, so a report without a run need not wake the workers of each voter.</summary>
+    /// <summary>
+    /// Whether a step has brought news about a scheduled run. A report with only crashes does not count, because only a new holder reads the crashes.
+    /// </summary>
     private bool HasNewsOfRuns(LeaseState<NodeIdentity> before) =>
         _state.Progress?.Value is JobProgress { Run: not null }
         && (!ReferenceEquals(before.Progress, _state.Progress) || HasWrittenOffOthers(before));

@@ -4,14 +4,14 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>Whether this member may run the job.</summary>
-/// <param name="Number">Its number as the holder; null if it may not.</param>
-/// <param name="Reason">Why it may not.</param>
+/// <param name="Number">This member's number as the holder; null if the member may not run the job.</param>
+/// <param name="Reason">Why the member may not run the job.</param>
 /// <param name="IsStuck">Whether that reason keeps the job from running anywhere, as far as this member knows.</param>
 internal sealed record LeaseStatus(long? Number, string Reason, bool IsStuck = false);
 
 /// <summary>
-/// The lease of one job at one member (R22), as the job sees it. Any thread may use it. A property reads what the last step has left, and a
-/// method takes a step under the lock of the <see cref="LeaseKeeper"/>.
+/// R22: the lease of one job at one member, as the job sees it. The class is thread-safe. A property reads the result of the lease's last step, and a method
+/// runs a step of the lease protocol under the lock of the <see cref="LeaseKeeper"/>.
 /// </summary>
 internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
 {
@@ -50,10 +50,10 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     /// <inheritdoc cref="KeptLease.ExpiryWait"/>
     public TimeSpan ExpiryWait => kept.ExpiryWait;
 
-    /// <summary>Whether no job uses it any more, and it has yet to be handed over.</summary>
+    /// <summary>Whether no job uses the lease any more, and the lease has yet to be released.</summary>
     public bool IsReleasing => kept.State.Jobs == 0 && !kept.Summary.IsReleased;
 
-    /// <summary>Whether no older member could hold it.</summary>
+    /// <summary>Whether this member is the oldest candidate that is neither gone nor stopping.</summary>
     public bool IsOldest => kept.Summary.IsOldest;
 
     /// <inheritdoc cref="KeptLease.Succession"/>
@@ -66,20 +66,20 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     /// <summary>The member whose renewal this one has granted last, which may be itself; null if there is none.</summary>
     public NodeIdentity? LastHolder => kept.State.Vote.Heard?.Value.Item1;
 
-    /// <summary>Whether this member knows that some member holds it.</summary>
+    /// <summary>Whether this member knows a current holder of the lease, which may be itself.</summary>
     public bool IsHeld => kept.Summary.Verdict is { IsHolds: true } or { IsHeldBy: true };
 
-    /// <summary>Looks at the clock, so that the status is right also just after a pause of the process.</summary>
+    /// <summary>Runs a step and returns the current status, which is then right even just after a pause of the process.</summary>
     public LeaseStatus Refresh()
     {
         Step(LeaseEvent<NodeIdentity>.Tick);
         return Status;
     }
 
-    /// <summary>A job begins to compete for this lease. Several can, and then run at the same member.</summary>
+    /// <summary>Adds a job that competes for this lease. Jobs that share a lease run at the same member.</summary>
     public void AddJob() => Step(LeaseEvent<NodeIdentity>.JobAdded);
 
-    /// <summary>A job stops. After the last one, the lease is handed over as soon as no run is under way.</summary>
+    /// <summary>Removes a job. After the last job is removed, the lease is released as soon as no run is under way.</summary>
     public void RemoveJob() => Step(LeaseEvent<NodeIdentity>.JobRemoved);
 
     /// <summary>Notes that a run begins, unless the lease of that number has ended. <see cref="EndRun"/> must follow.</summary>
@@ -99,7 +99,10 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     /// <summary>Whether that member could take the lease now.</summary>
     public bool MayMoveTo(NodeIdentity member) => Step(LeaseEvent<NodeIdentity>.NewMayMoveTo(member));
 
-    /// <summary>R22.6: whether a run at that member can no longer succeed, or is not waited for any more. No event tells when that wait ends.</summary>
+    /// <summary>
+    /// R22.6: whether a run that was under way at that member may be repeated, because it can no longer succeed or the wait for it is over. The caller must
+    /// poll, because no event signals the end of the wait.
+    /// </summary>
     public bool MayRepeatRunOf(NodeIdentity member) =>
         Step(LeaseEvent<NodeIdentity>.NewMayRepeatRunOf(member));
 
@@ -127,7 +130,7 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
         Step(LeaseEvent<NodeIdentity>.NewReported(progress));
     }
 
-    /// <summary>The job has ended. The member keeps the lease for as long as others count on its vote.</summary>
+    /// <summary>Ends the job's use of the lease. The member keeps the lease's state for as long as other members rely on its vote.</summary>
     public void Close()
     {
         using var scope = driver.Enter();

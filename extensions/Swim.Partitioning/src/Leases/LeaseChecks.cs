@@ -34,7 +34,9 @@ internal static class LeaseChecks
         );
     }
 
-    /// <summary>R20.11 needs the resets and ICMP errors that the firewall of Windows does not send.</summary>
+    /// <summary>
+    /// Warns on Windows without a witness, because crash detection (R20.11) needs the resets and ICMP errors that the Windows firewall does not send.
+    /// </summary>
     public static void CheckPlatform(IMemberContext member, bool isWindows)
     {
         if (

@@ -11,14 +11,14 @@ namespace Swim.Partitioning;
 internal readonly record struct StepResult(Reply<NodeIdentity>? Reply, bool IsAccepted);
 
 /// <summary>
-/// Takes the steps of all leases of a member, and carries out their effects. It keeps a lease beyond its jobs while it is a voter, because a
-/// member that began anew under the same identity would forget its promise.
+/// Runs the protocol steps of all leases of a member, and carries out their effects. The keeper retains a lease after its jobs have ended while the member is a
+/// voter, because the member would otherwise forget its promise to grant the lease to no other member.
 /// </summary>
 internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 {
     public const string TopicName = "swim:leases";
 
-    // Thousands of jobs begin within a moment, and each announcement goes to the whole cluster.
+    // The least time between two announcements of the leases, because thousands of jobs may start at once and each announcement goes to the whole cluster.
     private const long AnnouncementInterval = 100 * TimeSpan.TicksPerMillisecond;
 
     private readonly Dictionary<LeaseId, KeptLease> _leases = [];
@@ -52,12 +52,14 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         LeaseChecks.CheckPlatform(Member, OperatingSystem.IsWindows());
     }
 
-    /// <summary>A member that has left has cancelled its runs. If they end in time, a successor need not wait for the settle time.</summary>
+    /// <summary>
+    /// Whether a member that has left still has leases to release. If its cancelled runs end in time, a successor need not wait for the settle time.
+    /// </summary>
     public override bool HasUnfinishedWork => View.Phase == MemberPhase.Left && Unreleased > 0;
 
     private int Unreleased { get; set; }
 
-    /// <summary>Returns the lease for a job. It takes these settings if its earlier jobs have stopped, or had another filter.</summary>
+    /// <summary>Returns the lease for a job. An existing lease adopts these settings if its earlier jobs have stopped, or had another filter.</summary>
     public KeptLease Open(LeaseSettings settings)
     {
         if (!_leases.TryGetValue(settings.Id, out var lease))
@@ -137,7 +139,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
     public StepResult Step(KeptLease lease, Event happened) => Step(lease, happened, isNews: false);
 
-    /// <summary>A lease that has run out must end before a late reply or a witness vote can renew it.</summary>
+    /// <summary>Steps the leases that are due, because an expired lease must end before a late reply or a witness vote can renew it.</summary>
     public void CatchUp(bool mayHaveNews)
     {
         StepDueLeases();
@@ -255,7 +257,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         return result;
     }
 
-    /// <summary>Has the links stay in contact with the voters, and watch the member that has the promise.</summary>
+    /// <summary>Ensures a link to each voter, and makes the link to the holder watch the holder's process.</summary>
     private void UpdateContacts(KeptLease lease, LeaseState<NodeIdentity> before)
     {
         var state = lease.State;
@@ -282,7 +284,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         {
             _timers.Dequeue();
 
-            // An earlier entry of that lease has replaced this one.
+            // Skip a timer entry that an entry with an earlier due time has replaced.
             if (dueAt.Equals(lease.DueAt))
             {
                 lease.DueAt = AwakeTime.Never;
@@ -296,7 +298,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         var jump = (Now.TimeOfDay - _beatAt.TimeOfDay).Ticks - (Effects.AwakeNow - _beatAt.Awake);
         var isClockSet = Math.Abs(jump) >= TimeSpan.TicksPerSecond;
 
-        // The jobs are told of a new time of day, because they do not look at the clock while they wait.
+        // The jobs are told when the clock is set, because they do not read the clock while they wait.
         if (isClockSet || _members.IsOutdated)
         {
             Refresh(isNews: isClockSet);
@@ -308,7 +310,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         Flush();
     }
 
-    /// <summary>Reads what is known now, and has the leases take a step that it concerns.</summary>
+    /// <summary>Reads the current view of the members, and steps each lease that the changes concern.</summary>
     private void Refresh(bool isNews)
     {
         _lists.ReadOffers(View);
@@ -340,7 +342,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         );
     }
 
-    /// <summary>Answers a member that has no exchange.</summary>
+    /// <summary>Answers a request about a single lease, from a member of an earlier release that does not batch its requests into exchanges.</summary>
     private void AnswerOne(SwimMessage call)
     {
         _links.To(call.Sender).Incoming.HeardAt = Effects.AwakeNow;

@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>What one view says about the members, for all leases. It is made when something changes, and not for each step.</summary>
+/// <summary>The facts about the members in one membership view, shared by all leases. A new object is made after a change, and not for each step.</summary>
 internal sealed class LeaseMembers
 {
     private readonly IMemberContext _member;
@@ -18,10 +18,10 @@ internal sealed class LeaseMembers
     private readonly List<NodeIdentity> _withJob = [];
     private NodeIdentity[] _lastCandidates = [];
 
-    // A step must see the same facts throughout, and all leases must take a step when one of them changes.
+    // The facts are cached, because a step must see the same facts throughout, and all leases must take a step when a fact changes.
     private Dictionary<NodeIdentity, Facts> _facts = [];
 
-    // Membership forgets the offer of a process when another one takes its address.
+    // The earlier view's facts are kept, because membership forgets the offer of a process when another process takes its address.
     private readonly Dictionary<NodeIdentity, Facts> _earlierFacts;
 
     public LeaseMembers(IMemberContext member, MemberView view, LeaseLists lists, LeaseMembers? earlier)
@@ -75,7 +75,9 @@ internal sealed class LeaseMembers
 
     public bool HasWitnessFailed => _votes.HasFailed;
 
-    /// <summary>Whether the witness votes, or the evidence about a process, differ from what a step has read. No change of the view tells of that.</summary>
+    /// <summary>
+    /// Whether the witness's data or the evidence about a process differs from what this object has read. That can happen without a change of the view.
+    /// </summary>
     public bool IsOutdated =>
         _votes != _witness.Votes
         || StoredReservationsVersion != _witness.StoredVersion
@@ -146,8 +148,9 @@ internal sealed class LeaseMembers
         ];
 
     /// <summary>
-    /// A test host has a short <c>SettleTime</c>, which a busy machine can outlast. But its test cluster knows which other hosts run. So it begins no lease
-    /// until it knows the jobs of them all, and of two hosts that begin one, the later always knows of the earlier.
+    /// Whether other members may be running that do not hear this member. For a test host that is also true until it knows the jobs of all other hosts of its
+    /// test cluster, because a busy machine can outlast the short <c>SettleTime</c> of tests. Of two hosts that begin a lease, the later then always knows of
+    /// the earlier.
     /// </summary>
     private bool MayBeUnheard() =>
         _view.Reach.HasFlag(Reach.MayBeUnheard) || _member.TestHost?.KnowsAllHosts(Snapshot) == false;

@@ -8,7 +8,7 @@ namespace Swim.Partitioning;
 /// <summary>What a member asks of another.</summary>
 internal enum LeaseRequestKind
 {
-    /// <summary>Would you grant a claim? It binds no one.</summary>
+    /// <summary>Asks whether a claim would be granted. The reply promises nothing.</summary>
     Poll,
     Claim,
     Renew,
@@ -16,12 +16,12 @@ internal enum LeaseRequestKind
 }
 
 /// <summary>The latest scheduled run of a job, as its holder has reported it (R22.6).</summary>
-/// <param name="Member">The member at which it runs or ran.</param>
-/// <param name="ScheduledAt">The time for which it is.</param>
-/// <param name="PlannedAt">When the holder decided to begin it. It makes up for all times until then.</param>
-/// <param name="Attempt">Its attempt, from 1.</param>
-/// <param name="IsCatchUp">Whether it makes up for missed times.</param>
-/// <param name="IsOpen">Whether it has not been reported to have ended.</param>
+/// <param name="Member">The member at which the run takes place.</param>
+/// <param name="ScheduledAt">The scheduled time of the run.</param>
+/// <param name="PlannedAt">When the holder decided to begin the run. The run makes up for all scheduled times until then.</param>
+/// <param name="Attempt">The number of the attempt, from 1.</param>
+/// <param name="IsCatchUp">Whether the run makes up for missed times.</param>
+/// <param name="IsOpen">Whether no end of the run has been reported.</param>
 internal sealed record LatestRun(
     NodeIdentity Member,
     DateTimeOffset ScheduledAt,
@@ -31,11 +31,11 @@ internal sealed record LatestRun(
     bool IsOpen
 );
 
-/// <summary>R22.6: how far the schedule of a job is done. The report of the latest holder stands, and of its reports the last.</summary>
-/// <param name="Number">The number of the holder that reports it.</param>
-/// <param name="Sequence">Counts its reports.</param>
+/// <summary>R22.6: how far the schedule of a job is done. Members keep the last report of the latest holder.</summary>
+/// <param name="Number">The lease number of the holder that has made the report.</param>
+/// <param name="Sequence">Counts the reports of that holder.</param>
 /// <param name="LastRun">The last run that has succeeded, in the form of the last-run file.</param>
-/// <param name="Run">The latest scheduled run; null if there is none. Earlier releases cannot read a report without it.</param>
+/// <param name="Run">The latest scheduled run; null if there is none. Earlier releases cannot read a report without a run.</param>
 /// <param name="Failures">How many runs in a row have failed, at any member.</param>
 /// <param name="Crashes">The crashes during the work (R22.16); null from a member of an earlier release.</param>
 internal sealed record JobProgress(
@@ -55,8 +55,8 @@ internal sealed record ElectorateJson(long Number, int Change, VotersJson Voters
 
 /// <summary>What each request and each reply tells the other member.</summary>
 /// <param name="Electorate">The newest electorate that the sender knows.</param>
-/// <param name="Left">Its voters that have left the cluster.</param>
-/// <param name="Ended">Its voters whose processes have ended.</param>
+/// <param name="Left">The voters that have left the cluster.</param>
+/// <param name="Ended">The voters whose processes have ended.</param>
 /// <param name="Progress">The progress of the job.</param>
 /// <param name="IsStopping">Whether the sender no longer runs the job, although it still votes.</param>
 internal sealed record LeaseNews(
@@ -86,7 +86,7 @@ internal sealed record LeaseRequest(
 /// <summary>The reply to a request about a lease.</summary>
 /// <param name="IsGranted">Whether the request is granted, or for a poll whether a claim would be.</param>
 /// <param name="HighestNumber">The highest number that the sender has heard of.</param>
-/// <param name="SinceHolder">How long ago it last heard a holder; null if it never has.</param>
+/// <param name="SinceHolder">How long ago the sender last heard a holder; null if it never has.</param>
 /// <param name="IsRunning">Whether a run of the job is under way at the sender.</param>
 /// <param name="News">What the sender knows.</param>
 internal sealed record LeaseReply(

@@ -9,7 +9,7 @@ internal static class LeaseReasons
 {
     public static readonly LeaseStatus NotJoined = new(null, "this member has not joined yet");
 
-    /// <summary>A healthy start has this stage each time that a member joins. If no answer comes, another reason replaces it.</summary>
+    /// <summary>The status while the first polls are unanswered, as in each healthy start. If no answer comes, another reason replaces this status.</summary>
     public static readonly LeaseStatus Asking = new(
         null,
         "this member is asking the others who holds its lease"
@@ -101,7 +101,9 @@ internal static class LeaseReasons
             ? $". If those processes have ended, and no other instance runs where this member cannot reach it, run: {ProcessEnds.RemovalCommands(inactive)}"
             : "";
 
-    /// <summary>A row does not tell a process behind a partition from one of another cluster, unless this member has known that process.</summary>
+    /// <summary>
+    /// Returns advice if one of the processes is unknown, because the row of an unknown process may belong to another cluster that shares the table.
+    /// </summary>
     private static string SharedTableAdvice(
         IEnumerable<NodeIdentity> running,
         SwimSnapshot<NodeIdentity> snapshot

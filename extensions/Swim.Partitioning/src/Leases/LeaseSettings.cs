@@ -9,7 +9,7 @@ internal readonly record struct LeaseId(ulong Family, ulong Kind)
 {
     private const string Prefix = "swim:lease/";
 
-    /// <summary>The name of its calls, for members that have no exchange.</summary>
+    /// <summary>The name of the calls about this lease, for members of earlier releases that send one call per request.</summary>
     public string Name => $"{Prefix}{Family:x16}/{Kind:x16}";
 
     /// <summary>Returns null for a name that is not that of a lease.</summary>
@@ -23,18 +23,20 @@ internal readonly record struct LeaseId(ulong Family, ulong Kind)
 }
 
 /// <summary>The settings of a lease.</summary>
-/// <param name="Filter">The members that may hold it.</param>
+/// <param name="Filter">The members that may hold the lease.</param>
 /// <param name="Tag">A tag by which a member that has the job can opt out, with any value but <c>on</c>; null for none.</param>
 internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Tag, LeaseTimes Times)
 {
     public const string TagValue = "on";
 
-    /// <summary>False for the lease of a group of keys. Members without an exchange have no such lease, so the offer need not name it.</summary>
+    /// <summary>
+    /// False for the lease of a group of worker keys. The member's offer need not name such a lease, because the earlier releases that rely on names have none.
+    /// </summary>
     public bool IsOfJob { get; init; } = true;
 
     /// <summary>
-    /// R24.7: its reservation at the witness. All groups of keys of one kind of worker share a reservation, because 256 reservations would fill the filter. The two
-    /// parts of the id are hashes already.
+    /// R24.7: the lease's reservation at the witness. All groups of keys of one kind of worker share a reservation, because 256 reservations would fill the
+    /// filter that stores them. The two parts of the id need no hashing, because they are hashes already.
     /// </summary>
     public WitnessReservations Reservation =>
         WitnessReservations.Of(IsOfJob ? Id.Family ^ Id.Kind : Id.Family);

@@ -10,7 +10,7 @@ internal sealed class MemberLeases(IMemberContext member)
 
     public static MemberLeases Of(IMemberContext member) => member.GetOrAdd(own => new MemberLeases(own));
 
-    /// <summary>All leases of a member have the clock of its first one.</summary>
+    /// <summary>Opens a lease. All leases of a member use the clock that was passed for the first lease.</summary>
     /// <exception cref="SwimMessageException">The member's offer has no room for its leases.</exception>
     public Lease Open(LeaseSettings settings, TimeProvider clock)
     {

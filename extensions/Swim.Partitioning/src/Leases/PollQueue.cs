@@ -1,9 +1,9 @@
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.11: decides when a lease may begin a poll. All leases wait while the links are congested. The groups of keyed workers also take turns at a
-/// member that is new to them. Dozens of new members would otherwise ask each other about hundreds of groups every second, until their
-/// calls time out and the renewals that would end those polls no longer get through.
+/// R22.11: decides when a lease may begin a poll, which asks the voters whether they would grant the lease. All leases wait while a link is congested. A member
+/// that is new to the groups of keyed workers also polls for only a few groups at a time. Dozens of new members would otherwise ask each other about hundreds
+/// of groups every second, until their calls time out and the renewals that would end those polls no longer get through.
 /// </summary>
 internal sealed class PollQueue(LeaseLinks links)
 {
@@ -19,7 +19,7 @@ internal sealed class PollQueue(LeaseLinks links)
     public bool MayPoll(KeptLease lease) =>
         !links.IsAnyCongested && (HasRoomForNewcomer || !IsNewcomer(lease));
 
-    /// <summary>Notes that a lease wants to poll, and may not.</summary>
+    /// <summary>Queues a lease that wants to poll but may not yet.</summary>
     public void Add(KeptLease lease)
     {
         if (_queued.Add(lease))
@@ -28,7 +28,7 @@ internal sealed class PollQueue(LeaseLinks links)
         }
     }
 
-    /// <summary>Must come after each step.</summary>
+    /// <summary>Updates the set of newcomer leases that are polling. Must be called after each step of a lease.</summary>
     public void Review(KeptLease lease)
     {
         if (!lease.State.Role.IsPolling)
@@ -56,8 +56,8 @@ internal sealed class PollQueue(LeaseLinks links)
     }
 
     /// <summary>
-    /// Whether it is a group of keys of which this member knows no electorate, and is not the oldest candidate. A member that knows the voters
-    /// must keep polling, because only then does its wait for silent voters count.
+    /// Whether the lease belongs to a group of keys for which this member knows no voters and is not the oldest candidate. A member that knows the voters is
+    /// not throttled, because its wait for silent voters counts only while it keeps polling.
     /// </summary>
     private static bool IsNewcomer(KeptLease lease) =>
         !lease.Settings.IsOfJob && lease.State is { Electorate: null, Roster.OldestSince: null };

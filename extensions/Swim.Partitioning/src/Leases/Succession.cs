@@ -2,20 +2,23 @@ using Swim.Core.Leases;
 
 namespace Swim.Partitioning;
 
-/// <summary>How a member has come by a lease.</summary>
+/// <summary>How a member has obtained a lease.</summary>
 internal enum Succession
 {
-    /// <summary>There was no holder before, or that one was lost.</summary>
+    /// <summary>The lease had no holder before, or the previous holder was lost.</summary>
     Vacant,
 
     /// <summary>The previous holder has shut down normally, for example during a deployment.</summary>
     AfterStop,
 
-    /// <summary>The holder before still has the job, so it has chosen this member, or it is this member.</summary>
+    /// <summary>The previous holder still has the job, so it has chosen this member or is this member.</summary>
     Given,
 }
 
-/// <summary>R22.13: a lease that was given is not passed on at once, so members that disagree cannot pass it back and forth.</summary>
+/// <summary>
+/// R22.13: rules for a new holder that may pass its lease on. A lease that was given is not passed on at once, so that members that disagree cannot pass it
+/// back and forth.
+/// </summary>
 internal static class Successions
 {
     /// <summary>How long a new holder waits until the member that it has chosen can take the lease.</summary>

@@ -3,12 +3,12 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// Decides which members are placed by their names. The members and the time are arguments.
+/// Decides which members get their keys by name and which by endpoint. The members and the time are arguments. A member's traits are the part of its metadata
+/// that shows what its release supports, and a namesake is another member with the same name.
 /// <para>
-/// A member without metadata is one of three things: a newcomer whose name has not arrived yet, a member without a name, or a member of
-/// the first release, which places all members by their endpoints. A wrong guess would move the keys of members that did not change. So
-/// all members are asked for their traits, and a newcomer is left out until its metadata arrives. One that is still silent after the
-/// timeout runs the first release.
+/// A member without metadata is a newcomer whose name has not arrived yet, a member without a name, or a member of the first release, which places all members
+/// by their endpoints. A wrong guess would move the keys of members that did not change. So all members are asked for their traits, and a newcomer is left out
+/// until its metadata arrives. A member that is still silent after the timeout runs the first release.
 /// </para>
 /// </summary>
 /// <param name="timeout">How long the metadata of a newcomer may take, once that has answered a probe.</param>
@@ -52,7 +52,7 @@ internal sealed class NameTracker(TimeSpan timeout, Action? requestTraits)
         // Members of the second release place all that share a name by their endpoints, and all members must agree.
         var allReport = !all.Any(entry => entry.Metadata?.Traits is { ReportsNamesakes: false });
 
-        // They also overlook a silent member. If that owns no keys, it matters more to agree with them than with it.
+        // Members of the second release also overlook a silent member. If that member owns no keys, agreeing with them matters more than agreeing with it.
         var deciding = allReport ? all : chosen.Select(EntryOf).Concat(all.Where(entry => !entry.IsSilent));
 
         if (deciding.Any(IsOfFirstRelease))
@@ -145,9 +145,9 @@ internal sealed class NameTracker(TimeSpan timeout, Action? requestTraits)
     }
 
     /// <summary>The wait for the metadata of a newcomer.</summary>
-    /// <param name="Since">When it appeared.</param>
+    /// <param name="Since">When the newcomer appeared.</param>
     /// <param name="Until">When the wait ends.</param>
-    /// <param name="IsPolled">Whether it has yet to answer a probe, which raises no event.</param>
+    /// <param name="IsPolled">Whether the wait must be polled, because the newcomer has yet to answer a probe and an answer raises no event.</param>
     private sealed record Wait(TimeSpan Since, TimeSpan Until, bool IsPolled = false);
 
     /// <param name="Identity">The active member.</param>

@@ -10,7 +10,7 @@ internal sealed class ForeignOwnerHint : IDisposable
 {
     private const int MaxNamed = 3;
 
-    // A newcomer tells of its ownership after its first sync, and gossip then takes a few probe periods.
+    // The probe periods before the hint appears, because a newcomer announces its ownership after its first sync, and gossip then takes a few periods.
     private const int DelayProbePeriods = 6;
 
     private readonly Lock _lock = new();

@@ -51,7 +51,7 @@ public sealed class OwnershipOptions
     /// <remarks>With a lower value, more keys move when the membership changes.</remarks>
     public decimal LoadBound { get; set; } = 1.25m;
 
-    /// <summary>Makes a copy of its own, which the caller cannot change, and checks it.</summary>
+    /// <summary>Checks the options, and returns a copy that the caller cannot change.</summary>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     internal OwnershipOptions Checked()
     {

@@ -20,7 +20,7 @@ internal sealed class TimedNames : IDisposable
     {
         var timeout = TimeoutProbePeriods * (member.Options?.Config.ProbePeriod ?? TimeSpan.Zero);
 
-        // The earlier releases would make a member an owner once it answers the request, if only its silence keeps it out.
+        // Traits are not requested if only silence excludes a member, because earlier releases would make that member an owner once it answers.
         Action? request =
             member.Options is null || choice.ExcludesSilentMembersOnly ? null : member.RequestTraits;
         _tracker = new NameTracker(timeout > MinTimeout ? timeout : MinTimeout, request);

@@ -2,21 +2,23 @@ using Swim.Core.Leases;
 
 namespace Swim.Partitioning;
 
-/// <summary>R22.14: places the groups that this member has just got, and decides when running ones move.</summary>
+/// <summary>
+/// R22.14: chooses a member for each group of keys whose lease this member has just won, and decides when running groups move to even out the load.
+/// </summary>
 internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
 {
-    // A member that restarts again and again must not keep the others uneven without end.
+    // The longest postponement of balancing, in multiples of BalanceDelay, so that a member that keeps restarting cannot prevent balancing.
     private const int MaxPostponements = 10;
 
     private readonly Arrivals _arrivals = new();
     private AwakeTime? _restlessSince;
 
-    /// <summary>When it next compares the loads.</summary>
+    /// <summary>When the balancer next compares the loads.</summary>
     public AwakeTime DueAt { get; private set; } = AwakeTime.Never;
 
     private NodeIdentity Self => world.Effects.View.Snapshot!.Identity;
 
-    /// <summary>Returns null if the group is to stay at this member.</summary>
+    /// <summary>Returns the least loaded member for a group, or null if the group is to stay at this member.</summary>
     public NodeIdentity? Place(KeyGroup group)
     {
         var members = group.Lease.Staying;
@@ -24,7 +26,7 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
         return lightest == Self ? null : lightest;
     }
 
-    /// <summary>The one of these members, of which there is at least one, that is to get a group.</summary>
+    /// <summary>Returns the least loaded of these members, of which there must be at least one.</summary>
     public NodeIdentity Lightest(KeyGroup group, NodeIdentity[] members) =>
         GroupShares.Lightest(Loads(), group.Keys.Count == 0, members);
 
@@ -65,7 +67,7 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
 
         foreach (var (index, member) in GroupShares.Plan(Loads(), members))
         {
-            // R22.15: a group that fails everywhere would otherwise begin another round of the members.
+            // R22.15: a failing group is not moved for balance, because a group that fails everywhere would begin another round of the members.
             var group = groups[index];
             moving += !group.Workers.KeepsFailing && group.TryLeaveFor(member) ? group.Keys.Count : 0;
         }

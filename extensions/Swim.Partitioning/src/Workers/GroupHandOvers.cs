@@ -3,8 +3,9 @@ using Swim.Core.Leases;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.15: moves the groups whose workers keep failing at this member, and stands back from them for a while. It does that by counting as
-/// stopping for their leases, so the others neither hand them back nor move them here for balance, whatever their release or their options.
+/// R22.15: moves the groups of keys whose workers keep failing at this member, and stands back from them, which means that this member does not compete for
+/// their leases during a backoff. The member then counts as stopping for those leases, so the others neither hand the groups back nor move them here for
+/// balance, whatever their release or their options.
 /// </summary>
 internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, GroupBalancer balancer)
 {
@@ -13,7 +14,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     private const long BackoffMemory = TimeSpan.TicksPerDay;
     private const long LogInterval = TimeSpan.TicksPerMinute;
 
-    // A lease has no holder for a moment whenever it moves.
+    // How long a group may be without a holder before this member competes again. Each move leaves a lease without a holder briefly.
     private const long MaxVacancy = 5 * TimeSpan.TicksPerSecond;
 
     private readonly Dictionary<KeyGroup, History> _histories = groups.ToDictionary(
@@ -21,7 +22,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
         _ => new History()
     );
 
-    // The groups from which it stands back until the pause ends.
+    // The groups from which this member stands back until the backoff ends.
     private readonly HashSet<KeyGroup> _avoided = [];
     private long _pause;
     private AwakeTime _backoffEndsAt = AwakeTime.LongAgo;
@@ -31,7 +32,9 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
 
     private NodeIdentity Self => world.Effects.View.Snapshot!.Identity;
 
-    /// <summary>Whether this member leaves a group to the others. A worker that fails is better than none, so one of them must hold it.</summary>
+    /// <summary>
+    /// Whether this member leaves a group to the others. It does so only while another member holds the group, because a failing worker is better than none.
+    /// </summary>
     public bool StandsBackFrom(KeyGroup group)
     {
         var history = _histories[group];
@@ -47,7 +50,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
         return true;
     }
 
-    /// <summary>Is called after each step of a group.</summary>
+    /// <summary>Hands a group over if one of its workers keeps failing. Is called after each step of the group.</summary>
     public void AfterStep(KeyGroup group)
     {
         var history = _histories[group];
@@ -70,7 +73,9 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
         }
     }
 
-    /// <summary>A former holder that stands back has given the group up. One that has only moved it for balance can take it back.</summary>
+    /// <summary>
+    /// Updates a group's history. A former holder counts as having given up if it stands back, but not if it has only moved the group for balance.
+    /// </summary>
     private void Remember(KeyGroup group, History history)
     {
         if (Now - history.WellSince >= world.Setup.Options.MaxRestartDelay.Ticks)
@@ -107,7 +112,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
         _backoffEndsAt = Now + _pause;
         _avoided.Add(group);
 
-        // The member would otherwise be the lightest, and be given one group after the other only to fail them too.
+        // Stand back from all groups if most workers fail, because this member would otherwise have the least load and get one group after the other.
         if (_avoided.Count < groups.Length && DoMostWorkersFail())
         {
             _avoided.UnionWith(groups);
@@ -120,7 +125,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
         return 2 * held.Sum(group => group.Workers.Failing.Length) > held.Sum(group => group.Keys.Count);
     }
 
-    /// <summary>Many groups move at about the same time, and one entry says enough.</summary>
+    /// <summary>Logs a handover at most once a minute, because many groups move at about the same time.</summary>
     private void Log(KeyNote worker)
     {
         if (Now >= _logAt)
@@ -133,13 +138,13 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
     /// <summary>What this member has seen of a group since its workers last ran well here.</summary>
     private sealed class History
     {
-        /// <summary>The other candidates that have held it.</summary>
+        /// <summary>The other candidates that have held the group.</summary>
         public HashSet<NodeIdentity> Holders { get; } = [];
 
-        /// <summary>Those of them that have given it up. It is not handed to them again, so its moves end.</summary>
+        /// <summary>The former holders that have given the group up. The group is not handed to them again, so that its moves end.</summary>
         public HashSet<NodeIdentity> GaveUp { get; } = [];
 
-        /// <summary>Since when it has been here without a failing worker.</summary>
+        /// <summary>Since when the group has been at this member without a failing worker.</summary>
         public AwakeTime? WellSince { get; set; }
 
         /// <summary>Since when no holder has been known.</summary>

@@ -1,23 +1,23 @@
 namespace Swim.Partitioning;
 
 /// <summary>A group of keys as one member sees it.</summary>
-/// <param name="Owner">The member that has it; null if none is known.</param>
+/// <param name="Owner">The member that holds the group; null if none is known.</param>
 /// <param name="Keys">The number of its keys.</param>
 internal readonly record struct GroupLoad(NodeIdentity? Owner, int Keys)
 {
-    /// <summary>Empty groups are shared among themselves, so that later keys are spread too.</summary>
+    /// <summary>Whether the group has no keys. Empty groups are balanced separately, so that keys that are added later are spread too.</summary>
     public bool IsEmpty => Keys == 0;
 
     public int Weight => Math.Max(Keys, 1);
 }
 
 /// <summary>
-/// R22.14: decides which member gets a group. It goes by the load and not by a hash, so a group stays where it is unless that member has too
-/// much, and a deployment moves few workers twice.
+/// R22.14: decides which member gets a group of keys. The choice goes by load and not by a hash, so that a group stays where it is unless its member has too
+/// many keys, and a deployment moves few workers twice.
 /// </summary>
 internal static class GroupShares
 {
-    // Moves begin when a load differs from the mean by more than this part, and end within half of it.
+    // Moves begin when a load differs from the mean by more than this fraction, and end when all loads are within half of this fraction.
     private const double Tolerance = 0.1;
 
     /// <summary>The member with the least load. Of equal ones it is the youngest, which a deployment replaces last.</summary>
@@ -30,8 +30,8 @@ internal static class GroupShares
     }
 
     /// <summary>
-    /// The moves of all members that even out the load. Members that see the same make the same plan, and each carries out its own part. So
-    /// they do not all give to the same newcomer more than it lacks.
+    /// Returns the moves of all members that even out the load. Members with the same view make the same plan and each carries out its own part, so together
+    /// they give a newcomer no more than it lacks.
     /// </summary>
     public static List<(int Group, NodeIdentity To)> Plan(GroupLoad[] groups, NodeIdentity[] members) =>
         members.Length < 2

@@ -6,7 +6,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>What the workers of one kind share at one member.</summary>
-/// <param name="Effects">Those of the runner.</param>
+/// <param name="Effects">The effects of the worker runner.</param>
 internal sealed record WorkerWorld(
     IExtensionEffects Effects,
     WorkerSetup Setup,
@@ -43,7 +43,9 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// <summary>R22.15: whether a worker has failed <c>HandOverAfterFailures</c> times in a row, and has not recovered yet.</summary>
     public bool KeepsFailing => Array.Exists(Failing, note => note.Failures >= Options.HandOverAfterFailures);
 
-    /// <summary>Such a worker that waits for its next start; null if there is none. One that runs again may be about to recover.</summary>
+    /// <summary>
+    /// A worker that keeps failing and waits for its next start; null if there is none. A running worker does not count, because it may recover.
+    /// </summary>
     public KeyNote? Exhausted =>
         Array.Find(
             Failing,
@@ -229,7 +231,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
             world.Metrics.Failed();
         }
 
-        // What the worker has left running ends with it.
+        // Cancel the token, so that tasks that the worker has left running end with the run.
         Cancel(run);
         worker.Run = null;
         _runs = _runs.Remove(run);
@@ -237,7 +239,9 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         ended();
     }
 
-    /// <summary>Each key waits up to a quarter less, so that workers which one outage has failed do not all return at once.</summary>
+    /// <summary>
+    /// Returns the backoff before a restart. Each key waits up to a quarter less, so that workers that have failed together do not all restart at once.
+    /// </summary>
     private TimeSpan RestartDelayOf(string key, int failures)
     {
         var doubled = FirstRestartDelay.TotalSeconds * Math.Pow(2, failures - 1);
@@ -259,7 +263,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
 
     private sealed class Run(SwimKeyedWorkerRun occasion, AwakeTime beganAt)
     {
-        // It is also set under the keeper's lock.
+        // The field is volatile, because it is also set under the lease keeper's lock.
         public volatile bool IsCancelled;
 
         public SwimKeyedWorkerRun Occasion => occasion;

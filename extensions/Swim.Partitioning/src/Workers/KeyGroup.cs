@@ -3,7 +3,9 @@ using Swim.Core.Leases;
 
 namespace Swim.Partitioning;
 
-/// <summary>R22.14: one group of keys and its lease. While this member holds that, the group decides whether its workers run here or move.</summary>
+/// <summary>
+/// R22.14: one group of keys and its lease. While this member holds the lease, this class decides whether the group's workers run here or move.
+/// </summary>
 internal sealed class KeyGroup
 {
     private static readonly TimeSpan ShortestRest = TimeSpan.FromSeconds(1);
@@ -49,22 +51,22 @@ internal sealed class KeyGroup
 
     public IReadOnlySet<string> Keys { get; set; } = FrozenSet<string>.Empty;
 
-    /// <summary>When it needs its next step. The default value asks for a step at once.</summary>
+    /// <summary>When the group needs its next step. The default value asks for a step at once.</summary>
     public AwakeTime DueAt { get; set; }
 
-    /// <summary>Whether this member holds it, and has not begun to pass it on.</summary>
+    /// <summary>Whether this member holds the group and has placed it here, and has not begun to pass it on.</summary>
     public bool IsHere => _number is not null && _stage == Stage.Working;
 
-    /// <summary>Whether this member answers for its workers, which it does until a move is complete.</summary>
+    /// <summary>Whether this member is responsible for the group's workers, which it is until a move has finished.</summary>
     public bool IsHeld => _number is not null && _stage != Stage.Placing;
 
-    /// <summary>The member that has it, or is about to; null if none is known.</summary>
+    /// <summary>Returns the member that has the group, or is about to get it; null if none is known.</summary>
     public NodeIdentity? Owner(NodeIdentity self) =>
         IsHere ? self
         : Lease.LastHolder == self ? _target
         : Lease.LastHolder;
 
-    /// <summary>Has this member compete for the lease, or count as stopping for it.</summary>
+    /// <summary>Makes this member compete for the group's lease, or count as stopping for that lease.</summary>
     public void Compete(bool competes)
     {
         if (competes != _isCompeting)
@@ -122,7 +124,10 @@ internal sealed class KeyGroup
         DueAt = AwakeTime.Min(dueAt, now + wait?.Ticks ?? AwakeTime.Never);
     }
 
-    /// <summary>R22.16: the record of crashes is open only while the group works here, so an empty group and a move report no crash.</summary>
+    /// <summary>
+    /// R22.16: opens the crash record if the group works here, and returns whether workers may begin. An empty or moving group closes the record, and so
+    /// reports no crash.
+    /// </summary>
     private bool TryOpenRecord()
     {
         if (IsHere && Keys.Count > 0)
@@ -157,8 +162,9 @@ internal sealed class KeyGroup
     }
 
     /// <summary>
-    /// The lease moves when all workers have ended. One may never end, so the others begin here again after a rest, and are cancelled once
-    /// more when it has ended after all. The next rest is as long as the move has taken so far, which has been enough for each of them.
+    /// Continues a move, and returns false if the move is abandoned. The lease moves when all workers have ended. A worker may never end, so the other workers
+    /// restart here after a rest, and are cancelled again once that worker has ended. The next rest is as long as the move has taken so far, because that time
+    /// was enough for each worker to end.
     /// </summary>
     private bool KeepsLeaving(TimeSpan waited)
     {

@@ -6,7 +6,7 @@ namespace Swim.Partitioning;
 /// <summary>R22.14: the keys that the application has named, divided into the groups that have a lease each. It never changes.</summary>
 internal sealed class KeyList
 {
-    /// <summary>It is part of the protocol, because members with different numbers would put a key under different leases.</summary>
+    /// <summary>The number of groups. It is part of the protocol, because members with different numbers would put a key under different leases.</summary>
     public const int Groups = 256;
 
     public const int MaxKeys = 100_000;
@@ -30,7 +30,7 @@ internal sealed class KeyList
     /// <summary>What was wrong with the first key that was left out; null if none was.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>Only the dashboard needs them in order, so they are sorted when it first asks.</summary>
+    /// <summary>All keys in order. They are sorted on first use, because only the dashboard needs the order.</summary>
     public string[] Sorted =>
         _sorted ??= [.. _groups.SelectMany(group => group).Order(StringComparer.Ordinal)];
 
@@ -41,7 +41,7 @@ internal sealed class KeyList
     /// <summary>Puts a key in quotes if it could otherwise look like another.</summary>
     public static string TextOf(string key) => key != key.Trim() || key.StartsWith('\'') ? $"'{key}'" : key;
 
-    /// <summary>A bad key is left out, so that one row of a table cannot stop the workers of all others.</summary>
+    /// <summary>Builds the list. An invalid key is left out, so that one bad row of a table cannot stop the workers of all other keys.</summary>
     /// <exception cref="InvalidOperationException">The list is null or too long.</exception>
     public static KeyList Of(IEnumerable<string?>? keys)
     {
@@ -88,7 +88,7 @@ internal sealed class KeyList
 
         Count++;
 
-        // UTF-8 has the same bytes for all lone surrogates.
+        // The digest hashes UTF-16, because UTF-8 has the same bytes for all lone surrogates.
         Digest += KeyHash.Of(MemoryMarshal.AsBytes(key.AsSpan())).Value;
         return null;
     }

@@ -5,16 +5,16 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>Asks the application for its keys, again and again. A reading that fails changes nothing, so no worker ends because of it.</summary>
-/// <param name="effects">Those of the runner.</param>
+/// <param name="effects">The effects of the worker runner.</param>
 /// <param name="read">Is called under the lock after each reading.</param>
 internal sealed class KeyReader(IExtensionEffects effects, WorkerSetup setup, ILogger logger, Action read)
 {
     public static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1);
 
-    // A member takes no keys before its first reading, and a database that starts beside it may need a moment.
+    // The retry interval until the first success. It is short, because the member runs no worker until then and its database may only be starting.
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(2);
 
-    // The text of an error can differ each time, for example by the id of a request.
+    // The least time between two reports of failed readings, because an error's text can differ each time, for example by a request id.
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
 
     private CancellationTokenSource? _reading;

@@ -16,7 +16,8 @@ internal sealed class ReaderLease(WorkerWorld world, Lease lease, KeyGroup[] gro
     /// <summary>Whether this member leaves all groups to the others, because its keys are out of date.</summary>
     public bool StandsBack { get; private set; }
 
-    // When a database fails or returns, each member notices that with its own next reading, and the one before that may hang.
+    // How long a member that cannot read waits before it stands back. Each member notices a database's failure or return only with its next reading, which may
+    // hang.
     private TimeSpan MaxWait => KeyReader.TimeLimit + 2 * world.Setup.Options.RefreshInterval;
 
     /// <param name="reader">The reader of this member.</param>
@@ -32,7 +33,7 @@ internal sealed class ReaderLease(WorkerWorld world, Lease lease, KeyGroup[] gro
             (competes ? lease.AddJob : (Action)lease.RemoveJob)();
         }
 
-        // If the others fail later too, their keys are still the newer ones. So this member returns only if none of them has a group.
+        // Keep standing back while another member holds a group, because that member's keys are newer even if its readings now fail too.
         var isBehind =
             mayWork
             && reader is { Keys: not null, HasFailed: true }

@@ -84,7 +84,7 @@ public sealed class SwimKeyedWorkerOptions
     /// <inheritdoc cref="ClusterJobOptions.LeaseObserver"/>
     internal Core.Leases.LeaseObserver<NodeIdentity>? LeaseObserver { get; set; }
 
-    /// <summary>R22.14: the settings of the lease of one group of keys. The number after the last group is that of the readers.</summary>
+    /// <summary>R22.14: returns the lease settings of one group of keys. The number after the last group stands for the <see cref="ReaderLease"/>.</summary>
     internal LeaseSettings LeaseSettingsOf(int group) =>
         OfJob.LeaseSettingsOf(
             new JobIdentity(Name!, JobIdentity.HashOf($"swim:workers/{Name}"), $"{group:x16}")
@@ -102,7 +102,7 @@ public sealed class SwimKeyedWorkerOptions
         return copy;
     }
 
-    /// <summary>Makes a copy of its own, which the caller cannot change, and checks it.</summary>
+    /// <summary>Checks the options, and returns a copy that the caller cannot change.</summary>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     internal SwimKeyedWorkerOptions Checked()
     {

@@ -4,8 +4,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.14: one kind of keyed workers at one member. Its leases are those of a fixed number of groups, and not of the keys. So a key that
-/// comes or goes needs no election, and nothing has to be remembered of it.
+/// R22.14: runs one kind of keyed workers at one member. The keys are divided into a fixed number of groups, and each group has a lease. So a key that comes or
+/// goes needs no election, and leaves no state behind.
 /// </summary>
 internal sealed class WorkerRunner : LeasedExtension
 {
@@ -34,7 +34,7 @@ internal sealed class WorkerRunner : LeasedExtension
         _report = WorkerReport.Of(setup.Name, _reader, [], trouble: null);
     }
 
-    /// <summary>Any thread may read it, and the keys.</summary>
+    /// <summary>The latest report for the dashboard. Any thread may read the report and the keys.</summary>
     public WorkerReport Report => _report;
 
     public KeyList Keys => _reader.Keys ?? KeyList.Empty;
@@ -121,7 +121,9 @@ internal sealed class WorkerRunner : LeasedExtension
         EndIfDone();
     }
 
-    /// <summary>R22.7: the leases of these workers are not released, but they end with the member.</summary>
+    /// <summary>
+    /// R22.7: logs the workers that still run when the member cannot wait any longer. Their leases are not released, but end with the member.
+    /// </summary>
     public override void RanOutOfTime()
     {
         var keys = _groups.SelectMany(group => group.Workers.RunningKeys).ToList();
@@ -179,7 +181,9 @@ internal sealed class WorkerRunner : LeasedExtension
         return new KeyGroup(_world, lease, changed => Effects.Post(() => StepSoon(changed)));
     }
 
-    /// <summary>R22.10: a member that the others cannot see as a candidate must not hold a lease.</summary>
+    /// <summary>
+    /// R22.10: returns why this member cannot run workers, or null. A member that the others cannot see as a candidate must not hold a lease.
+    /// </summary>
     private string? FindObstacle()
     {
         var snapshot = View.Snapshot!;
@@ -215,7 +219,7 @@ internal sealed class WorkerRunner : LeasedExtension
         TickSoon();
     }
 
-    /// <summary>The changes of a burst share one tick. It does not use the timer, which ends with the member while workers may not.</summary>
+    /// <summary>Schedules one tick for a burst of changes. The timer is not used, because it ends with the member while workers may still run.</summary>
     private void TickSoon()
     {
         if (!_isTickPosted)
@@ -229,7 +233,7 @@ internal sealed class WorkerRunner : LeasedExtension
         }
     }
 
-    /// <summary>All groups continue at about the same time, and one entry says enough.</summary>
+    /// <summary>Logs that the workers continue without a majority, at most once a minute, because all groups do that at about the same time.</summary>
     private void Founded(Founding<NodeIdentity> founding)
     {
         if (!founding.Grounds.IsNoVoters && Effects.AwakeNow - _foundedAt >= TimeSpan.TicksPerMinute)

@@ -118,11 +118,15 @@ internal sealed class WorkersPage : IDashboardPage
             : "ok";
     }
 
-    /// <summary>A member without groups may have an old list.</summary>
+    /// <summary>
+    /// Returns the number of keys. The counts of members that hold groups are preferred, because a member without groups may have an old list.
+    /// </summary>
     private static int KeyCountOf(IEnumerable<Share> kind) =>
         kind.Select(share => share.Report).Max(report => (report.Groups > 0, report.Keys)).Keys;
 
-    /// <summary>While all groups have a member, the counts differ only because the members read the keys at different times.</summary>
+    /// <summary>
+    /// Returns how many keys are at no member. That is 0 while all groups have a member, because the counts then differ only by the times of the readings.
+    /// </summary>
     private static int UnassignedOf(IGrouping<string, Share> kind) =>
         kind.Sum(share => share.Report.Groups) < KeyList.Groups
             ? KeyCountOf(kind) - kind.Sum(share => share.Report.Held)
@@ -164,7 +168,9 @@ internal sealed class WorkersPage : IDashboardPage
         }
     }
 
-    /// <summary>The key that was typed comes first, because <c>tenant-1</c> is a part of many others. The keys with a problem follow.</summary>
+    /// <summary>
+    /// Builds the table of keys. An exact match comes first, because <c>tenant-1</c> is part of many other keys. The keys with a problem follow.
+    /// </summary>
     private PageTable KeysOf(List<Share> shares, PageRequest request)
     {
         var text = request.LookUp ?? "";

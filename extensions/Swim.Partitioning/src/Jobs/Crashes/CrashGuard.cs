@@ -4,10 +4,10 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.16: spaces the attempts of work that ends its process. A process cannot report its own crash, so the holder opens a
-/// <see cref="CrashRecord"/> before the work, and closes it afterwards. A successor that finds it open counts a crash.
+/// R22.16: applies a backoff to work that crashes its process. A process cannot report its own crash, so the holder opens a <see cref="CrashRecord"/> before
+/// the work, and closes the record afterwards. A successor that finds the record open counts a crash.
 /// </summary>
-/// <param name="effects">Those of the extension under whose lock it is used.</param>
+/// <param name="effects">The effects of the extension under whose lock the guard is used.</param>
 /// <param name="warn">Gets the count and the wait, from the second crash on.</param>
 internal sealed class CrashGuard(
     IExtensionEffects effects,
@@ -18,10 +18,10 @@ internal sealed class CrashGuard(
 {
     private const long LongRun = TimeSpan.TicksPerMinute;
 
-    // A holder that is a quorum by itself must not depend on another voter for longer than this.
+    // How long a holder that is a quorum by itself waits for another voter to get a copy of the open record.
     private const long CopyTimeout = TimeSpan.TicksPerSecond;
 
-    // The count comes from other members, and must not overflow.
+    // The limit of the crash count, because the count comes from other members and must not overflow.
     private const int MaxCount = 1_000_000;
 
     private readonly CrashWaits _waits = new(lease.Settings, isScheduled);
@@ -57,7 +57,7 @@ internal sealed class CrashGuard(
         return Until(_retryAt);
     }
 
-    /// <summary>Opens the record, and returns whether the work may begin. A change of the lease tells when to ask again.</summary>
+    /// <summary>Opens the record, and returns whether the work may begin. After false, the caller asks again when the lease changes.</summary>
     public bool TryOpen(long number)
     {
         OnHolding(number);
@@ -81,7 +81,9 @@ internal sealed class CrashGuard(
         return !IsOpening;
     }
 
-    /// <summary>The work has ended or is being cancelled. This must come before the release, which carries the record.</summary>
+    /// <summary>
+    /// Closes the record, because the work has ended or is being cancelled. Must be called before the lease's release, which carries the record.
+    /// </summary>
     public void Close(bool hasSucceeded = false)
     {
         if (_stage != Stage.Closed)
@@ -122,7 +124,9 @@ internal sealed class CrashGuard(
         return untilSettled ?? Until(_since + LongRun);
     }
 
-    /// <summary>Other work with so many crashes is about to begin at this member. Any thread may call it.</summary>
+    /// <summary>
+    /// Exempts this work from the next crash if other work with at least as many crashes is about to begin here. Any thread may call the method.
+    /// </summary>
     public void OnDelayedAttempt(int crashes) =>
         effects.Post(() =>
         {
@@ -146,7 +150,7 @@ internal sealed class CrashGuard(
         _number = number;
         _count = Math.Clamp(found.Count, 0, MaxCount) + (hasCrashed ? 1 : 0);
 
-        // The time of another member's clock is bounded by the whole wait.
+        // The remaining wait is limited to the whole wait, because RetryAt comes from another member's clock.
         var whole = _waits.After(_count);
         var left = hasCrashed ? whole - lease.ExpiryWait : found.RetryAt - effects.Now.TimeOfDay;
         var wait = TimeSpan.FromTicks(Math.Clamp(left?.Ticks ?? 0, 0, whole.Ticks));

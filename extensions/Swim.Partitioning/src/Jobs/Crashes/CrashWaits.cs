@@ -3,7 +3,7 @@ namespace Swim.Partitioning;
 /// <summary>R22.16: how long the work of one lease waits after its crashes.</summary>
 internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled)
 {
-    /// <summary>A single crash usually has another cause, so the first repetition does not wait.</summary>
+    /// <summary>The number of crashes from which the work waits. The first retry does not wait, because a single crash usually has another cause.</summary>
     public const int FirstDelayedCount = 2;
 
     private static readonly TimeSpan ShortestUnit = TimeSpan.FromSeconds(1);
@@ -11,7 +11,7 @@ internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled)
     // Kubernetes delays the restart of a container by up to five minutes, and forgets its crashes after ten.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
 
-    /// <summary>The time that doubles.</summary>
+    /// <summary>The base of the backoff, which doubles with each crash.</summary>
     public TimeSpan Unit { get; } = TimeSpan.FromTicks(Math.Max(lease.Times.SettleTime, ShortestUnit.Ticks));
 
     public TimeSpan After(int crashes)
@@ -26,8 +26,8 @@ internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled)
     }
 
     /// <summary>
-    /// Work that has crashed together must begin at different times, or each further crash would count for all of it. Scheduled runs come
-    /// first, because a healthy run ends, and then shares no later crash.
+    /// Returns the fraction by which a wait is extended. Work that has crashed together must restart at different times, or each further crash would count for
+    /// all of that work. Scheduled runs get the shortest extension, because a healthy run ends and then shares no later crash.
     /// </summary>
     private double JitterOf(int crashes)
     {

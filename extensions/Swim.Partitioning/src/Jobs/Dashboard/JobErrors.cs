@@ -61,7 +61,7 @@ internal sealed class JobErrors(ISwimCluster cluster, string name)
         };
     }
 
-    /// <summary>A member that is gone, is silent or has an earlier release has no traces.</summary>
+    /// <summary>Asks a member for its stack traces. Returns none if the member is gone, is silent or runs an earlier release.</summary>
     private async Task<FailureTrace[]> AskAsync(NodeIdentity member, CancellationToken stop)
     {
         if (member == cluster.Identity)

@@ -12,12 +12,12 @@ internal static class JobListing
     private const int MaxComplete = 300;
     private const int RowsOfMany = 50;
 
-    // A reader can count fewer jobs at a glance.
+    // The page shows tables of counts from this many jobs on, because a reader can count fewer jobs at a glance.
     private const int MinCounted = 20;
 
     /// <summary>Returns null if there is no job.</summary>
     /// <param name="reported">The jobs that members report.</param>
-    /// <param name="unread">The members whose jobs are missing there.</param>
+    /// <param name="unread">The members whose lists of jobs have not arrived.</param>
     /// <param name="runs">The runs of the jobs.</param>
     public static PageContent? Of(
         PageRequest request,
@@ -105,7 +105,7 @@ internal static class JobListing
 
         return IsShortened(chosen.Count, request) ? [.. counts, .. lists] : [.. lists, .. counts];
 
-        // The name tenant-1 is a part of thousands of others, and no longer text could find it.
+        // An exact match comes first, because a name such as tenant-1 is part of thousands of other names and could not be found otherwise.
         List<JudgedJob> Listed(List<JudgedJob> all) =>
             all.Count <= RowsFor(all.Count, request)
                 ? all

@@ -69,12 +69,12 @@ internal sealed class JobStatus(
     /// <inheritdoc cref="ReportedJob.Report"/>
     public JobReport? Report => reports.Report;
 
-    /// <summary>The member that says it holds the job. One that has not answered still counts while its run is under way.</summary>
+    /// <summary>The member that reports holding the job. Without such a report, the member at which a run is under way.</summary>
     public PageMember? Holder => reports.Holder ?? (Running is { } run ? MemberOf(run) : null);
 
     public JobRunRecord? Running => runs is [.., { Outcome: JobOutcome.Running } last] ? last : null;
 
-    /// <summary>The latest run that has shown whether the job works.</summary>
+    /// <summary>Returns the latest run that has succeeded, failed or timed out.</summary>
     public static JobRunRecord? LastEndedOf(IEnumerable<JobRunRecord> runs) =>
         runs.LastOrDefault(run =>
             run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed or JobOutcome.TimedOut

@@ -123,7 +123,9 @@ internal static class JobTables
             _ => "schedule",
         };
 
-    /// <summary>The row of the job shows its last error. Each other error is shown at the latest run that had it.</summary>
+    /// <summary>
+    /// Returns the rows of the runs, the latest first. Each error appears only at its latest run, except the last error, which the job's own row shows.
+    /// </summary>
     private static IEnumerable<(DateTimeOffset StartedAt, JsonObject Row)> RunRows(JobRunRecord[] runs)
     {
         HashSet<string?> shown = [null, runs.LastOrDefault(run => run.Error is not null)?.Error];
@@ -147,7 +149,7 @@ internal static class JobTables
     private static string? ScheduleTextOf(JobReport? report) =>
         report?.TimeZone is null or "UTC" ? report?.Schedule : $"{report.Schedule} {report.TimeZone}";
 
-    /// <summary>A packed report has no times, because they would change its list with every run.</summary>
+    /// <summary>Computes a job's next time from its schedule. A packed report has no times, because they would change its list with every run.</summary>
     private static DateTimeOffset? NextRunOf(JobReport? report, DateTimeOffset now)
     {
         try
@@ -168,7 +170,7 @@ internal static class JobTables
     {
         public JobRunRecord? LastRun => Runs.LastOrDefault();
 
-        /// <summary>The page shows the last failure even if a success has followed.</summary>
+        /// <summary>The latest run with an error, even if a success has followed.</summary>
         public JobRunRecord? LastFailure => Runs.LastOrDefault(run => run.Error is not null);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class JobsPage : IDashboardPage
     public const string CancelAction = "cancel";
     public const string TraceAction = "trace";
 
-    // The pages of other members ask for this, and no button does.
+    // The action by which the page of another member fetches this member's list of jobs. It has no button.
     private const string ListAction = "own-list";
 
     public static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(5);

@@ -8,8 +8,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// The report of a member whose jobs do not fit into a plain one. Their names and schedules seldom change and are the same at all instances of
-/// a service, so it has only a fingerprint of that list, and a reader that lacks the list asks for it.
+/// The compact report of a member whose jobs do not fit into a plain report. It carries only a fingerprint of the list of names and schedules, because that
+/// list seldom changes and is the same at all instances of a service. A reader that lacks the list asks for it.
 /// </summary>
 /// <param name="Fingerprint">The hash of the list.</param>
 /// <param name="States">Three bytes for each job of the list, compressed: whether the member holds it, and the numbers of its two hints, from 1.</param>
@@ -26,7 +26,7 @@ internal sealed record PackedJobs(
     private const int MaxHints = 50;
     private const int MaxUnpackedBytes = 32 << 20;
 
-    // It is well above the jobs that a member can have, so that a later release can raise that limit.
+    // The most jobs that a list may have. The limit is well above the jobs that a member can have, so that a later release can allow more.
     private const int MaxListed = 65_536;
 
     // The plain report of one job has more bytes than this.

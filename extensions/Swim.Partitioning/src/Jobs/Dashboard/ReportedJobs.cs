@@ -38,7 +38,7 @@ internal sealed class ReportedJobs(Func<PageMember, Task<PackedJobs?>> fetch)
 {
     private const int MaxLists = 16;
 
-    // A page has two seconds. A list that takes longer is there for the next reader.
+    // How long a page waits for the lists, within its limit of two seconds. A list that arrives later is kept for the next reader.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -119,7 +119,10 @@ internal sealed class ReportedJobs(Func<PageMember, Task<PackedJobs?>> fetch)
 
     private sealed record Fetched(PageMember Member, PackedJobs Packed, JobReport[] List)
     {
-        /// <summary>If the jobs of the member that was asked have changed since its report, its answer replaces that report.</summary>
+        /// <summary>
+        /// Returns the jobs of a report, or null if this list does not match. If the asked member's jobs have changed since its report, its answer is used
+        /// instead.
+        /// </summary>
         public IEnumerable<JobReport>? JobsOf(PageMember member, PackedJobs report) =>
             report.Fingerprint == Packed.Fingerprint ? report.ApplyTo(List)
             : member == Member ? Packed.ApplyTo(List)

@@ -1,15 +1,15 @@
 namespace Swim.Partitioning;
 
 /// <summary>
-/// Keeps a member from beginning a job because all others fell silent at once. In a network blackout the roll call (R14.7) leaves every
-/// member alone within seconds, and each would take itself for the oldest. A real last survivor sees the same, so the wait has an end.
+/// Keeps a member from beginning a job when all other members have fallen silent at once. In a network blackout the roll call (R14.7) leaves every member alone
+/// within seconds, and each would consider itself the oldest. The wait is limited, because a real last survivor sees the same.
 /// </summary>
 internal sealed class BlackoutGuard
 {
     /// <summary>How long a member waits before it acts as the last survivor.</summary>
     public static readonly TimeSpan Wait = TimeSpan.FromMinutes(2);
 
-    // A refused connection most likely means that a process ended, but a firewall that rejects packets looks the same.
+    // The shorter wait after refused connections, which most likely mean that the processes have ended, although a rejecting firewall looks the same.
     private static readonly TimeSpan WaitAfterRefusal = TimeSpan.FromSeconds(30);
 
     private TimeSpan? _aloneSince;
@@ -17,7 +17,7 @@ internal sealed class BlackoutGuard
     /// <summary>Whether no job may begin at this member.</summary>
     public bool Blocks { get; private set; }
 
-    /// <summary>Takes the present situation. Returns true if the guard blocked and another member has just come back.</summary>
+    /// <summary>Updates <see cref="Blocks"/>. Returns true if the guard was blocking and another member has just come back.</summary>
     /// <param name="isAlone">Whether the member sees no other, and only silence says that an older one is gone.</param>
     /// <param name="areOthersGone">Whether machines of the others have refused connections.</param>
     /// <param name="elapsed">The time by a clock that never jumps.</param>

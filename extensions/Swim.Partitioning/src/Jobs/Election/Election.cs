@@ -3,13 +3,13 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.10: how this member finds out whether it holds a job. It follows from what the other members can see of this one, because a
-/// member that elects in another way than they expect would run the job beside them.
+/// R22.10: the method by which this member finds out whether it holds a job. The method depends on what the other members see in this member's offer (the
+/// capabilities in its metadata), because a member that elects in another way than they expect would run the job at the same time as they do.
 /// </summary>
 internal abstract record Election
 {
     /// <param name="tag">The tag of the job; null if it has none.</param>
-    /// <param name="hasLease">Whether it has a lease at this member.</param>
+    /// <param name="hasLease">Whether the job has a lease at this member.</param>
     /// <param name="view">What the member knows.</param>
     public static Election Of(JobIdentity job, string? tag, bool hasLease, JobView view)
     {
@@ -48,13 +48,13 @@ internal abstract record Election
             ? own.Offer.Subscriptions.ContainsKey(job.LeaseName)
             : own.Capabilities.Contains(job.TurnName);
 
-        // Without an obstacle, the announcement is only a moment late.
+        // If nothing prevents the announcement, it is about to appear in the metadata.
         if (isAnnounced || view.Obstacle is not { } obstacle)
         {
             return hasLease ? new ByLease() : new ByAge(null);
         }
 
-        // The others expect every member without an offer to run jobs when it is the oldest, but none to lead.
+        // The others expect the oldest member to run jobs even if it has no offer, but they never expect such a member to be a leader.
         var isOverlooked =
             own.Offer.SpeaksChannels
             || (
@@ -71,7 +71,7 @@ internal abstract record Election
     /// <param name="Obstacle">Why this member has no offer; null if it has announced that it takes no lease.</param>
     public sealed record ByAge(string? Obstacle) : Election;
 
-    /// <summary>R22.12: a member that has the job cannot know that this one has it too, so the job is left to that member.</summary>
+    /// <summary>R22.12: another member that has the job cannot see that this member has it too, so the job is left to that member.</summary>
     public sealed record Unseen(NodeIdentity By) : Election;
 
     /// <summary>The others cannot know that this member has the job, so it must not run it.</summary>

@@ -4,7 +4,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>Finds out whether this member holds a job, by its lease or else by age, and says why it does not.</summary>
-/// <param name="ownLease">Its lease; null if the oldest member runs it.</param>
+/// <param name="ownLease">The job's lease; null if the oldest member runs the job.</param>
 /// <param name="effects">Gets the hint, and the reasons for the log.</param>
 internal sealed class JobElection(
     JobIdentity job,
@@ -27,7 +27,7 @@ internal sealed class JobElection(
     /// <summary>The number of members that may run the job.</summary>
     public int Candidates { get; private set; }
 
-    /// <summary>Why the job does not run here, as it was said last.</summary>
+    /// <summary>The latest reason why the job does not run at this member.</summary>
     public string? Reason
     {
         get;
@@ -55,7 +55,9 @@ internal sealed class JobElection(
         Lease?.RemoveJob();
     }
 
-    /// <summary>R22.10: returns false if the job cannot run here, or a run under the former kind of election has yet to end.</summary>
+    /// <summary>
+    /// R22.10: chooses between election by lease and by age. Returns false if the job cannot run here, or a run under the former method has yet to end.
+    /// </summary>
     /// <param name="view">What the member knows.</param>
     /// <param name="tryLoseTurn">Gives up the job, and returns whether no run is under way.</param>
     public bool TryChooseKind(JobView view, Func<bool> tryLoseTurn)
@@ -95,7 +97,7 @@ internal sealed class JobElection(
             Explain(reason, isStuck: false, isLogged: true);
         }
 
-        // The other member may still be ending a run when it is no longer in the way.
+        // Wait when the member to which the job was left is no longer active, because that member may still be ending a run.
         if (
             _election is Election.Unseen { By: var former }
             && view.Snapshot.StandingOf(former) != Standing.Active
@@ -108,7 +110,9 @@ internal sealed class JobElection(
         return election is Election.ByLease or Election.ByAge;
     }
 
-    /// <summary>This member's number as the holder, or null if it is not the holder. Says why the job does not run here, once for each reason.</summary>
+    /// <summary>
+    /// Returns this member's number as the holder, or null if it is not the holder. Also logs why the job does not run here, once for each reason.
+    /// </summary>
     public long? Update(JobView view, long? number, JobPhase phase)
     {
         var snapshot = view.Snapshot;
@@ -168,7 +172,9 @@ internal sealed class JobElection(
             : lease.Number;
     }
 
-    /// <summary>A member that has no room for the tag of a job is known by its lease.</summary>
+    /// <summary>
+    /// Whether a member may have the job, judged by the job's tag. A member that has no room for the tag counts if it is a candidate for the lease.
+    /// </summary>
     private bool MayHaveJob(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot) =>
         options.Tag is null
         || (
@@ -200,7 +206,10 @@ internal sealed class JobElection(
         _isStuck = isStuck;
     }
 
-    /// <summary>Two services may each have a class of one name. Each job then keeps its own states, or it would take the other's runs for its own.</summary>
+    /// <summary>
+    /// Detects a different job of the same name at another member, as when two services each have a class of that name. This job then keeps its states under
+    /// its own keys, because it would otherwise mistake the other job's runs for its own.
+    /// </summary>
     private void NoteNamesakes(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (

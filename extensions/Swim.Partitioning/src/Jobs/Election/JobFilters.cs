@@ -20,7 +20,10 @@ internal sealed class JobFilters
 
     public static JobFilters Of(IMemberContext member) => OfMember.GetOrCreateValue(member);
 
-    /// <summary>The context of a wrapper is not known before it has started, and the order of the jobs must not depend on that wait.</summary>
+    /// <summary>
+    /// Returns the instance for a cluster. A wrapper that has not started is its own key, because the order of the jobs must not depend on a wait for its
+    /// member.
+    /// </summary>
     public static JobFilters Of(ISwimCluster cluster) =>
         OfMember.GetOrCreateValue((object?)cluster.FindContext() ?? cluster);
 
@@ -45,7 +48,7 @@ internal sealed class JobFilters
         }
     }
 
-    /// <summary>Jobs may come and go with ever new names.</summary>
+    /// <summary>Removes a lease's entry once all its jobs have stopped, because jobs may come and go with ever new names.</summary>
     private void Forget(LeaseId lease)
     {
         lock (_lock)

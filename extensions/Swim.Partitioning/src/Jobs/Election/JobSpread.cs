@@ -5,12 +5,12 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.13: moves a job to the member that fits it best. The election itself still goes by age, and only the holder acts on the hash. So
-/// members with other options, and those of earlier releases, need not agree with it.
+/// R22.13: moves a job to the member with the highest rendezvous hash, so that jobs spread over the members. The election still goes by age, and only the
+/// holder acts on the hash, so members with other options or of earlier releases need not agree.
 /// </summary>
 internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lease, JobRuns runs)
 {
-    // A member that has started so recently has probably been replaced by the deployment that stops another.
+    // A member that has started within this time was probably started by the deployment that now stops another member.
     private static readonly TimeSpan NewcomerTime = TimeSpan.FromMinutes(1);
 
     private readonly Arrivals _arrivals = new();
@@ -18,7 +18,9 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
     private (long Number, TimeSpan Since) _turn;
     private bool _isPlaced;
 
-    /// <summary>The rendezvous hash. It is of the address, so a member that restarts there gets the same jobs.</summary>
+    /// <summary>
+    /// Returns the rendezvous hash of a lease and a member's address. A member that restarts at the same address therefore gets the same jobs.
+    /// </summary>
     public static ulong FitOf(LeaseId lease, NodeIdentity member)
     {
         Span<byte> bytes = stackalloc byte[ExchangeCodec.IdSize + 18];
@@ -28,7 +30,7 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
         return XxHash3.HashToUInt64(bytes);
     }
 
-    /// <summary>Notes since when each member has the job, and where its last run has failed. Every member does this in each step.</summary>
+    /// <summary>Records since when each member has the job, and at which members the last run has failed. Every member calls this in each step.</summary>
     public void Update(JobView view)
     {
         _arrivals.Update(lease.Candidates, view.Elapsed);
@@ -59,7 +61,9 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
             .Where(wait => wait > TimeSpan.Zero)
             .Min(wait => (TimeSpan?)wait);
 
-    /// <summary>Is called between runs. Returns null if the job stays here, and otherwise the time until the next step.</summary>
+    /// <summary>
+    /// Moves the job to a better member if it may, between runs. Returns null if the job stays here, and otherwise the time until the next step.
+    /// </summary>
     /// <param name="view">What the member knows.</param>
     /// <param name="number">This member's number as the holder.</param>
     /// <param name="isAskedFor">Whether a caller waits for a run at this member.</param>
@@ -89,7 +93,7 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
         _isPlaced = true;
         var settledBy = view.Elapsed - options.SettleTime;
 
-        // A job without a schedule would run once more at its next holder.
+        // Only a job with a schedule moves later, because a job without a schedule would run once more at its next holder.
         return
             mayMove
             && options.Schedule is not null
@@ -104,7 +108,10 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
             : null;
     }
 
-    /// <summary>After an orderly stop, the members that a deployment has already replaced are the most likely to stay.</summary>
+    /// <summary>
+    /// Returns the members among which a new holder places the job. After an orderly stop these are the recently started members, if any, because a deployment
+    /// has already replaced them.
+    /// </summary>
     private NodeIdentity[] FirstChoice(JobView view)
     {
         var staying = lease.Staying;
@@ -113,7 +120,7 @@ internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lea
         return lease.Succession == Succession.AfterStop && newcomers.Length > 0 ? newcomers : staying;
     }
 
-    /// <summary>Returns null if that is this member.</summary>
+    /// <summary>Returns the member with the highest hash among those at which the job has not failed, or null if that is this member.</summary>
     private NodeIdentity? BestOf(IEnumerable<NodeIdentity> members, NodeIdentity self)
     {
         var best = members

@@ -4,12 +4,13 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// Decides when a job runs at this member: <see cref="JobElection"/> says whether it is this member's turn, and within a turn this class
-/// says when <see cref="JobRuns"/> may begin a run. The members and the time are arguments, so it has no task, file or clock.
+/// Decides when a job runs at this member. A turn is the time for which a member holds the job. <see cref="JobElection"/> says whether this member has the
+/// turn, and within a turn this class says when <see cref="JobRuns"/> may begin a run. The class has no task, file or clock, because the members and the time
+/// are arguments.
 /// </summary>
 internal sealed class JobTurns
 {
-    // Further requests are refused, because one run answers all that wait.
+    // The most requests for a run that may wait. One run answers all waiting requests, and further requests are refused.
     private const int MaxRequests = 1024;
 
     private static readonly TimeSpan MaxIdleWait = TimeSpan.FromMinutes(5);
@@ -36,10 +37,10 @@ internal sealed class JobTurns
     private bool _isStopping;
 
     /// <param name="job">The job.</param>
-    /// <param name="options">Its options.</param>
-    /// <param name="saved">What its last-run file has.</param>
-    /// <param name="lease">Its lease; null if the oldest member runs it.</param>
-    /// <param name="effects">The world.</param>
+    /// <param name="options">The job's options.</param>
+    /// <param name="saved">The content of the job's last-run file.</param>
+    /// <param name="lease">The job's lease; null if the oldest member runs the job.</param>
+    /// <param name="effects">Carries out the job's effects.</param>
     /// <param name="logger">The log.</param>
     public JobTurns(
         JobIdentity job,
@@ -74,7 +75,7 @@ internal sealed class JobTurns
     /// <summary>Whether the lease decides the turn.</summary>
     public bool UsesLease => _election.Lease is not null;
 
-    /// <summary>Whether the job is here although another member could have it, and its options say nothing about that.</summary>
+    /// <summary>Whether this member holds a job that another member could hold, and the option for spreading is not set.</summary>
     public bool CouldSpread =>
         IsHolder
         && !_job.IsLeader
@@ -84,12 +85,13 @@ internal sealed class JobTurns
     /// <inheritdoc cref="JobElection.KeyName"/>
     public string KeyName => _election.KeyName;
 
-    // Waits are this short, because the clock may be set, the process paused, or a later run become known.
+    // The longest wait between two steps, because the clock may be set, the process may be paused, or a later run may become known.
     private TimeSpan MaxWait =>
         TimeSpan.FromSeconds(Math.Clamp(_options.SettleTime.TotalSeconds / 2, 0.5, 30));
 
     /// <summary>
-    /// To be called after each change of the member or the lease, after the end of a run, and when the wait that it returns is over.
+    /// Advances the job, and returns the time until the next step. Must be called after each change of the member or the lease, after the end of a run, and
+    /// when the returned time is over.
     /// </summary>
     public TimeSpan? Step(JobView view)
     {
@@ -132,7 +134,7 @@ internal sealed class JobTurns
         return new[] { wait, untilOverdue, untilIgnored, untilMove, untilWrite, untilReset }.Min();
     }
 
-    /// <summary>No run begins any more. One more step, after the last run has ended, tells the others of it.</summary>
+    /// <summary>Cancels the run and begins no further runs. One more step, after the last run has ended, tells the other members of that end.</summary>
     public void Stop()
     {
         if (!_isStopping)
@@ -154,7 +156,9 @@ internal sealed class JobTurns
     /// <inheritdoc cref="JobRuns.Ended"/>
     public void Ended(RunEnd end, JobView view) => _runs.Ended(end, view.Elapsed, view.Now);
 
-    /// <summary>Returns why this member cannot run the job now, or null if it can. If no member has its turn yet, that is hurried.</summary>
+    /// <summary>
+    /// Returns why this member cannot run the job now, or null if it can. In a new cluster the call also makes the first lease begin without the settle time.
+    /// </summary>
     public string? WhyNotRunNow()
     {
         _election.Lease?.Hurry();
@@ -180,15 +184,15 @@ internal sealed class JobTurns
     }
 
     /// <summary>
-    /// A lease tells of the clock and of other members' runs, so its job looks only for states that arrive after an event. It does that ever
-    /// more rarely, so that thousands of idle jobs cost little.
+    /// Returns the longest wait until the next step. A lease reports clock changes and other members' runs, so a job with a lease polls only for states that
+    /// arrive after an event. The interval grows with the idle time, so that thousands of idle jobs cost little.
     /// </summary>
     private TimeSpan LongestWait(JobView view) =>
         UsesLease
             ? TimeSpan.FromTicks(Math.Clamp(view.Calm.Ticks, MaxWait.Ticks, MaxIdleWait.Ticks))
             : MaxWait;
 
-    /// <summary>Cancels the run, if there is one, and answers when it has ended or has ignored that for a while.</summary>
+    /// <summary>Cancels the run, if there is one, and answers when the run has ended or has ignored the cancellation for a while.</summary>
     public void CancelRun(JobView view, Action<RunNowReply> answered)
     {
         var refusal = IsHolder ? null : _election.Reason ?? "this member has not started";
@@ -212,7 +216,7 @@ internal sealed class JobTurns
             return null;
         }
 
-        // A lease that moved with an open record would count as a crash.
+        // The lease does not move while its crash record is being opened, because the successor would count a crash.
         var mayMove = UsesLease && _effects.Crashes?.IsOpening != true;
 
         if (mayMove && _spread?.Move(view, number, isAskedFor: _requests.Count > 0) is { } untilMoved)
@@ -258,7 +262,7 @@ internal sealed class JobTurns
         }
     }
 
-    /// <summary>Programs that were written before jobs had leases may expect the job at the oldest member.</summary>
+    /// <summary>Logs that a member other than the oldest holds the job, because programs from before leases may expect the job at the oldest member.</summary>
     private void LogIfNotOldest()
     {
         if (IsHolder && !_job.IsLeader && _spread is null && _election.Lease?.IsOldest == false)

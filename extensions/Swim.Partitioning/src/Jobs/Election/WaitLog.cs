@@ -40,7 +40,7 @@ internal sealed class WaitLog(TimeProvider clock)
         }
     }
 
-    /// <summary>The reason no longer holds for this job. A warning is logged all the same.</summary>
+    /// <summary>Removes a job from the pending entry for a reason that no longer holds. A pending warning is still logged.</summary>
     public void Withdraw(JobIdentity job, string reason)
     {
         lock (_lock)
@@ -49,7 +49,7 @@ internal sealed class WaitLog(TimeProvider clock)
         }
     }
 
-    /// <summary>The job no longer waits, so its next reason is news.</summary>
+    /// <summary>Forgets a job's last logged reason, because the job no longer waits. Its next reason is then logged even if it is the same.</summary>
     public void Forget(JobIdentity job)
     {
         lock (_lock)

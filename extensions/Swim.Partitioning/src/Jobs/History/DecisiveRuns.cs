@@ -10,7 +10,7 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class DecisiveRuns
 {
-    // The hash stands for the bytes, which would keep replaced states alive.
+    // The cache keeps a hash of each state, because keeping the bytes would keep replaced states in memory.
     private readonly ConcurrentDictionary<string, (ulong Hash, JobRunRecord[] Runs)> _known = [];
 
     public static DecisiveRuns Of(IMemberContext member) => member.GetOrAdd(_ => new DecisiveRuns());

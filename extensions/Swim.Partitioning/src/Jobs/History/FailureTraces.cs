@@ -51,7 +51,7 @@ internal sealed class FailureTraces
         }
     }
 
-    /// <summary>Keeps the start and the end, because the frames come after a message of any length.</summary>
+    /// <summary>Shortens a trace by cutting out its middle. The end is kept, because the frames come after a message of any length.</summary>
     private static string Shorten(string text) =>
         text.Length <= MaxLength ? text : $"{text[..(MaxLength / 2)]}\n...\n{text[^((MaxLength / 2) - 5)..]}";
 }

@@ -3,12 +3,12 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The file with the last run of a job. The job runs without it if it fails, which is logged once.</summary>
+/// <summary>The file with the last run of a job. If the file cannot be read or written, that is logged once and the job runs without the file.</summary>
 internal sealed class LastRunFile(string job, string path, ILogger logger) : ILastRunFile
 {
     private bool _hasFailed;
 
-    // Its path may be a slip, and the file one of keys.
+    // Whether the file has other content. Such a file is never overwritten, because the path may be a mistake and name a file of keys, for example.
     private bool _isOfOtherKind;
 
     public SavedRun Load()
@@ -23,7 +23,7 @@ internal sealed class LastRunFile(string job, string path, ILogger logger) : ILa
         return saved;
     }
 
-    /// <summary>The schedule is in the second line, which earlier releases neither write nor read.</summary>
+    /// <summary>Writes the last run to the file. The schedule goes into the second line, which earlier releases neither write nor read.</summary>
     public bool TrySave(RunMark lastRun, AppliedSchedule? schedule) =>
         _isOfOtherKind
         || Try(() =>

@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>What a last-run file has.</summary>
+/// <summary>The content of a last-run file.</summary>
 internal readonly record struct SavedRun(RunMark? Run, AppliedSchedule? Schedule);
 
 /// <summary>Keeps the last run of a job for the next process. Its methods may block, and do not throw.</summary>
@@ -10,14 +10,14 @@ internal interface ILastRunFile
 {
     SavedRun Load();
 
-    /// <summary>Returns false if it should be tried again.</summary>
+    /// <summary>Saves the last run. Returns false if the caller should try again.</summary>
     bool TrySave(RunMark lastRun, AppliedSchedule? schedule);
 }
 
 /// <summary>Uses a last-run file in background operations, one at a time, so that a slow disk does not hold up the job.</summary>
 /// <param name="effects">The driver of the job.</param>
 /// <param name="file">The file; null for none.</param>
-/// <param name="becameIdle">Is called when no errand is under way any more.</param>
+/// <param name="becameIdle">Is called after each background operation has ended.</param>
 internal sealed class LastRunSaver(IExtensionEffects effects, ILastRunFile? file, Action becameIdle)
 {
     private SavedRun _saved;
@@ -36,7 +36,7 @@ internal sealed class LastRunSaver(IExtensionEffects effects, ILastRunFile? file
         Begin(file.Load, () => loaded(_saved));
     }
 
-    /// <summary>Of the runs that arrive during a write, only the last is written.</summary>
+    /// <summary>Saves the last run in the background. Of the runs that arrive during a write, only the last is written.</summary>
     public void Save(RunMark lastRun, AppliedSchedule? schedule)
     {
         var wanted = new SavedRun(lastRun, schedule);

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Partitioning;
 
-/// <summary>A schedule, and since when it applies. Times before that were not missed.</summary>
+/// <summary>A schedule, and since when it applies. Earlier scheduled times do not count as missed.</summary>
 /// <param name="Text">The schedule with its time zone.</param>
 /// <param name="Since">When it replaced another, or when a run was last cancelled on request; null if neither is known.</param>
 internal sealed record AppliedSchedule(string Text, DateTimeOffset? Since)
@@ -25,7 +25,7 @@ internal sealed record JobState(AppliedSchedule? Schedule, JobRunRecord[] Runs)
 {
     public static string KeyOf(string job) => $"run/{job}";
 
-    /// <summary>The key that takes the place of <see cref="KeyOf"/> once the application has used that for a value of its own.</summary>
+    /// <summary>Returns the key that replaces <see cref="KeyOf"/> once the application has stored a value of its own under that key.</summary>
     public static string ReservedKeyOf(string job) =>
         $"{SharedItem.ReservedPrefix}run/{JobIdentity.HashOf(job)}";
 
@@ -44,12 +44,14 @@ internal sealed record JobState(AppliedSchedule? Schedule, JobRunRecord[] Runs)
             : null;
 }
 
-/// <summary>The recent runs of a job. Each member adds its own to those of the state, so a write that replaces another loses nothing for long.</summary>
+/// <summary>
+/// The recent runs of a job at all members. Each member merges its own runs into the shared state, so a write that replaces another loses no run for long.
+/// </summary>
 internal sealed class RunHistory(IJobEffects effects)
 {
     public const int MaxRuns = 10;
 
-    // The state reaches all members of the cluster, so a job that runs every second does not write it for each run.
+    // The least time between two writes of the state, because each write reaches all members and a job may run every second.
     private static readonly TimeSpan WriteInterval = TimeSpan.FromSeconds(2);
 
     private readonly YieldingKey _key = new(JobState.IsState, maxRestorations: int.MaxValue, effects);
@@ -79,7 +81,7 @@ internal sealed class RunHistory(IJobEffects effects)
         Schedule = _hasNews ? Schedule : state?.Schedule ?? Schedule;
         Merge(state?.Runs ?? []);
 
-        // The write of a successor may have replaced the one with the end of this member's last run.
+        // Write again if a run of this member is missing, because a successor's write may have replaced this member's write.
         _hasNews |= _runs.Exists(run => run.Member == snapshot.Identity && state?.Runs.Contains(run) != true);
     }
 
@@ -96,7 +98,7 @@ internal sealed class RunHistory(IJobEffects effects)
         _hasNews = true;
     }
 
-    /// <summary>Writes the state if it has changed. Returns how long until it may, if it must wait.</summary>
+    /// <summary>Writes the state if it has changed. Returns the time until the write is allowed, if the write must wait.</summary>
     public TimeSpan? Write(string keyName, TimeSpan elapsed, bool isLast)
     {
         if (_hasNews && (isLast || elapsed >= _writeAt))
@@ -126,7 +128,7 @@ internal sealed class RunHistory(IJobEffects effects)
                 .TakeLast(MaxRuns),
         ];
 
-        // A run that another has followed is no longer waited for.
+        // An unfinished run gets the outcome Unknown once a later run has begun.
         for (var index = 0; index < _runs.Count - 1; index++)
         {
             var run = _runs[index];

@@ -1,15 +1,16 @@
 namespace Swim.Partitioning;
 
 /// <summary>
-/// The <see cref="RunMark"/> of a job in the shared state. It gives way to a value of the application, unless a member of an earlier release has the job.
-/// Such a member replaces that value at once, and would repeat a run if the plain key did not tell of it.
+/// The last run of a job (a <see cref="RunMark"/>) in the shared state. The last run moves from its plain key to a reserved key if the application stores a
+/// value under the plain key, unless a member of an earlier release has the job. Such a member overwrites the application's value at once, and would repeat a
+/// run that the plain key does not show.
 /// </summary>
 internal sealed class SharedLastRun(IJobEffects effects)
 {
-    // Without a limit, this member and one of an earlier release would replace each other's writes without end.
+    // How often the application's value is restored. Without a limit, this member and a member of an earlier release would overwrite each other without end.
     private const int MaxRestorations = 5;
 
-    // A last run that stays so long under the plain key is no write that has crossed the application's value, which would have been restored.
+    // A last run that stays under the plain key for this long is no accidental overwrite of the application's value, which would have been restored by then.
     private static readonly TimeSpan RestorationTime = TimeSpan.FromSeconds(10);
 
     private readonly YieldingKey _key = new(RunMark.IsMark, MaxRestorations, effects);
@@ -26,7 +27,9 @@ internal sealed class SharedLastRun(IJobEffects effects)
     /// <summary>The last run under the other key, to which other members may write.</summary>
     public RunMark? Other { get; private set; }
 
-    /// <summary>Whether the reserved key is still missing, by which all members learn of the move.</summary>
+    /// <summary>
+    /// Whether the last run has moved to the reserved key, but that key has no value yet. The other members learn of the move from that value.
+    /// </summary>
     public bool IsMoving => _key.HasMoved && Current is null;
 
     public void Read(JobView view, string keyName)

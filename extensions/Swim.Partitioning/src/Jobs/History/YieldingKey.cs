@@ -1,12 +1,12 @@
 namespace Swim.Partitioning;
 
 /// <summary>
-/// Decides where a job keeps one of its states. The plain key is in the application's space, and stays in use only because released members
-/// read it. A value of the application moves the state to a reserved key. If a member that did not know of the value yet has overwritten it, it is
-/// written again.
+/// Decides under which key a job keeps one of its states. The plain key is among the application's keys, and stays in use only because members of earlier
+/// releases read it. If the application stores a value under the plain key, the state moves to a reserved key. If a member that did not know of the value yet
+/// has overwritten it, the application's value is restored.
 /// </summary>
 /// <param name="isOwn">Tells a state of the job from a value of the application.</param>
-/// <param name="maxRestorations">How often one value is written again.</param>
+/// <param name="maxRestorations">How often the same value of the application is restored.</param>
 /// <param name="effects">The effects of the job.</param>
 internal sealed class YieldingKey(
     Func<ReadOnlyMemory<byte>, bool> isOwn,

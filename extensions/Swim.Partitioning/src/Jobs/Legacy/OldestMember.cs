@@ -3,8 +3,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.7: the election of the oldest member. Members without a lease use it, such as those of earlier releases, and the holder of a lease
-/// yields to them.
+/// R22.7: elects the oldest member to run a job. Members without a lease, such as those of earlier releases, use this election, and the holder of a lease
+/// yields to them. A member's offer is the list of capabilities in its metadata, which the earliest releases lack.
 /// </summary>
 internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
 {
@@ -14,7 +14,7 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     /// <summary>When a run yields to a member that seems older; null unless there is one.</summary>
     public TimeSpan? YieldsAt { get; private set; }
 
-    /// <summary>Until then a member without a lease may still be ending its run.</summary>
+    /// <summary>The time until which a member without a lease may still be ending its run.</summary>
     public TimeSpan OthersEndAt { get; private set; }
 
     /// <inheritdoc cref="BlackoutGuard.Blocks"/>
@@ -29,7 +29,9 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
         return _blackout.Update(isAlone, view.Member.Reach.HasFlag(Reach.OthersGone), view.Elapsed);
     }
 
-    /// <summary>The oldest member, unless it leaves the job to the holder of the lease. Then this member counts as the oldest.</summary>
+    /// <summary>
+    /// Returns the oldest member that may run the job. Returns this member instead if the oldest member leaves the job to the holder of the lease.
+    /// </summary>
     public NodeIdentity Choose(
         NodeIdentity[] candidates,
         NodeIdentity[] withLease,
@@ -57,7 +59,7 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
             oldest = self;
         }
 
-        // A newcomer whose clock is behind says so a moment after it is known, and waits for the whole settle time itself.
+        // A run yields only after a delay, because a newcomer whose clock is behind soon reports its true rank, and waits for the whole settle time itself.
         var isChallenged = isRunning && oldest != self && candidates.Contains(self);
         YieldsAt = isChallenged ? YieldsAt ?? view.Elapsed + YieldTime : null;
         oldest = view.Elapsed < YieldsAt ? self : oldest;
@@ -69,7 +71,10 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     /// <summary>Makes the next run wait for the end of one that another member may have had without a lease.</summary>
     public void WaitForOthers(JobView view) => OthersEndAt = view.Elapsed + options.SettleTime;
 
-    /// <summary>A member without an offer reads no names, so it also yields to an older one that has no room for the name of this job.</summary>
+    /// <summary>
+    /// Whether a member without an offer yields to an older member with a lease. It reads no lease names, so it yields even if the older member's offer lacks
+    /// the name.
+    /// </summary>
     private bool YieldsToHidden(
         NodeIdentity member,
         NodeIdentity[] withLease,
@@ -81,7 +86,10 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
             snapshot
         ) != member;
 
-    /// <summary>Members without an offer cannot tell each other of a leader, so each of them may have it.</summary>
+    /// <summary>
+    /// Whether a member may have the job. If this member has no offer, each other member without an offer counts, because such members cannot announce a
+    /// leader.
+    /// </summary>
     private bool MayRunAt(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot, Election election)
     {
         var metadata = snapshot.GetMetadata(member);
@@ -90,8 +98,8 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     }
 
     /// <summary>
-    /// A member whose offer has only arrived late, or that has gone before it did, has not run the job without a lease. One that was
-    /// without an offer for the whole settle time may have.
+    /// Delays the next run if an older member may have run the job without a lease. A member whose offer has only arrived late, or that has gone before its
+    /// offer arrived, has not run the job. A member that had no offer for the whole settle time may have.
     /// </summary>
     private void NoteOldestWithoutLease(NodeIdentity? oldest, JobView view, Election election)
     {
@@ -128,8 +136,9 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     }
 
     /// <summary>
-    /// Generations are the times at which processes started, and of two equal ones the lower endpoint is first. A newcomer whose clock is
-    /// behind says how it ranks. A member of the first release does not read that, and so would not take over the job.
+    /// Returns the oldest candidate by generation, which is the start time of a process. Of equal candidates the first wins. A newcomer whose clock is behind
+    /// reports a corrected rank. The ranks are ignored if they choose a member of the first release, because that member does not read them and would not take
+    /// the job over.
     /// </summary>
     private static NodeIdentity Oldest(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
     {

@@ -3,9 +3,9 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The run that is under way at this member. It watches its own time, and judges its own end.</summary>
-/// <param name="begun">What all members know of it.</param>
-/// <param name="beganAt">When it began, by the clock that never jumps.</param>
+/// <summary>The run that is under way at this member. The class watches the run's time limit and schedule, and determines its outcome.</summary>
+/// <param name="begun">The record of the run at its start.</param>
+/// <param name="beganAt">When the run began, by the monotonic clock.</param>
 /// <param name="options">The options of the job.</param>
 internal sealed class ActiveRun(
     JobRunRecord begun,
@@ -20,7 +20,7 @@ internal sealed class ActiveRun(
 
     private const int MaxErrorLength = 200;
 
-    // Further callers are answered at once.
+    // The most callers that wait for a cancelled run to end. Further callers are answered at once.
     private const int MaxCancellers = 1024;
 
     private readonly List<Action<JobRunRecord>> _cancellers = [];
@@ -29,16 +29,16 @@ internal sealed class ActiveRun(
 
     public JobRunRecord Record => begun;
 
-    /// <summary>The phase that follows it, unless it is cancelled or fails.</summary>
+    /// <summary>The job's phase after this run, unless the run is cancelled or fails.</summary>
     public required JobPhase PhaseAfter { get; init; }
 
-    /// <summary>Whether the run before it was overdue too.</summary>
+    /// <summary>Whether the previous run was overdue.</summary>
     public required bool FollowsOverdue { get; init; }
 
-    /// <summary>For a scheduled run, what was reported of it.</summary>
+    /// <summary>For a scheduled run, the report that announced the run.</summary>
     public LatestRun? Planned { get; set; }
 
-    /// <summary>For a run that was asked for, those who wait for its end.</summary>
+    /// <summary>For a requested run, the callers that wait for its end.</summary>
     public List<Action<RunNowReply>>? Requests { get; set; }
 
     /// <inheritdoc cref="RunEnd.LacksLock"/>
@@ -46,10 +46,10 @@ internal sealed class ActiveRun(
 
     public bool IsOverdue { get; private set; }
 
-    /// <summary>Whether a caller has cancelled it. Unlike with <see cref="JobPhase.Cancelled"/>, the member keeps the job.</summary>
+    /// <summary>Whether a caller has cancelled the run. Unlike with <see cref="JobPhase.Cancelled"/>, the member keeps the job.</summary>
     public bool IsCancelRequested => _cancelRequestedAt is not null;
 
-    /// <summary>Cancels it for a caller, which gets its record when it ends or when <see cref="CancelTime"/> is over.</summary>
+    /// <summary>Cancels the run for a caller, which gets the run's record when the run ends or when <see cref="CancelTime"/> is over.</summary>
     public void CancelOnRequest(TimeSpan elapsed, Action<JobRunRecord> answered)
     {
         _cancelRequestedAt ??= elapsed;
@@ -65,7 +65,7 @@ internal sealed class ActiveRun(
         }
     }
 
-    /// <summary>Tells the callers of a run that ignores their cancellation. Returns how long until that is the case.</summary>
+    /// <summary>Answers the waiting callers once the run has ignored its cancellation for too long. Until then, returns the remaining time.</summary>
     public TimeSpan? WatchCancellation(TimeSpan elapsed)
     {
         var wait = _cancellers.Count == 0 ? null : _cancelRequestedAt + CancelTime - elapsed;
@@ -166,7 +166,7 @@ internal sealed class ActiveRun(
         IsOverdue = true;
     }
 
-    /// <summary>The innermost exception is added, because wrappers such as DbUpdateException do not name the cause.</summary>
+    /// <summary>Returns the text of a failure with its innermost exception, because wrappers such as DbUpdateException do not name the cause.</summary>
     public static string? TextOf(Exception? failure)
     {
         var cause = failure?.GetBaseException();

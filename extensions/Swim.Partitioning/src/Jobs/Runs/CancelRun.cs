@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>Has the run of a job cancelled. All members are asked, because a run that ignores its token may continue at a former holder.</summary>
+/// <summary>Cancels the run of a job at any member. All members are asked, because a run that ignores its token may continue at a former holder.</summary>
 internal static class CancelRun
 {
     private static readonly TimeSpan AskTimeout = ActiveRun.CancelTime + TimeSpan.FromSeconds(5);

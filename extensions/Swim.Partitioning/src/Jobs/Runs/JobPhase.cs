@@ -1,6 +1,6 @@
 namespace Swim.Partitioning;
 
-/// <summary>How far a job is while this member holds it.</summary>
+/// <summary>The phase of a job while this member holds it.</summary>
 internal enum JobPhase
 {
     Waiting,

@@ -18,17 +18,17 @@ internal sealed class JobRuns
     private readonly RunHistory _history;
     private readonly ScheduledRuns? _schedule;
 
-    // It is read once in each step, because the last run and the latest run must come from one report.
+    // The lease's progress is read once in each step, because the last run and the latest run must come from one report.
     private JobProgress? _progress;
 
     // The scheduled run that begins as soon as a quorum knows of it (R22.6), and the number under which it was reported.
     private (LatestRun Run, long Number)? _announced;
 
-    // Without a lease, no other member reports the latest run.
+    // This member's latest scheduled run, which replaces the lease's report if the job has no lease.
     private LatestRun? _ownLatest;
     private bool _wasOverdue;
 
-    // What this holder has last counted as Failures. Without a lease, no report keeps that number.
+    // The consecutive failures that this holder has last counted. Without a lease, no report keeps that number.
     private int _failures;
 
     public JobRuns(
@@ -72,14 +72,14 @@ internal sealed class JobRuns
     /// <inheritdoc cref="RunHistory.Runs"/>
     public IReadOnlyList<JobRunRecord> Recent => _history.Runs;
 
-    /// <summary>The runs in a row that have failed, at any member that this one knows of. A run without its lock begins a new row.</summary>
+    /// <summary>How many consecutive runs have failed, at any member. A run that lacked its external lock restarts the count at 1.</summary>
     public int Failures => Math.Max(_failures, Lease?.Progress?.Failures ?? 0);
 
     private Lease? Lease => _election.Lease;
 
     private CrashGuard? Crashes => Lease is null ? null : _effects.Crashes;
 
-    /// <summary>Takes what the others have told of their runs. Every member does this in each step, whether it holds the job or not.</summary>
+    /// <summary>Reads what the other members have shared about their runs. Every member calls this in each step, whether it holds the job or not.</summary>
     public void Read(JobView view)
     {
         _history.Read(view.Snapshot, _election.KeyName);
@@ -116,7 +116,7 @@ internal sealed class JobRuns
         _effects.Hint(SwimHintKind.JobFails, null);
     }
 
-    /// <summary>Cancels the run for a caller, which gets null if there is none.</summary>
+    /// <summary>Cancels the run for a caller, which gets null if no run is under way.</summary>
     public void CancelOnRequest(JobView view, Action<JobRunRecord?> answered)
     {
         if (Active is not { } run)
@@ -127,11 +127,11 @@ internal sealed class JobRuns
 
         run.CancelOnRequest(view.Elapsed, answered);
 
-        // The process may be restarted before the run ends, and the successor must not repeat it either.
+        // Skip the scheduled time now, because the process may be restarted before the run ends, and the successor must not repeat the run.
         SkipIfCancelRequested(run, view.Elapsed, view.Now);
     }
 
-    /// <summary>The run has returned or thrown.</summary>
+    /// <summary>Handles the end of the run, which has returned or thrown.</summary>
     public void Ended(RunEnd end, TimeSpan elapsed, DateTimeOffset now)
     {
         var run = Active!;
@@ -181,7 +181,7 @@ internal sealed class JobRuns
         DateTimeOffset now
     )
     {
-        // A lock can be free again at any moment, so a run without its lock must not double the wait for the retry.
+        // A run without its lock does not double the wait for the retry, because the lock can become free at any time.
         var failures =
             failure is not null ? (run.LacksLock ? 1 : Failures + 1)
             : record.Outcome == JobOutcome.Succeeded ? 0
@@ -344,7 +344,7 @@ internal sealed class JobRuns
         }
     }
 
-    /// <summary>For a job without a schedule it is the run of this holder. Otherwise the schedule continues as if it had not been.</summary>
+    /// <summary>Begins a requested run. For a job without a schedule, it counts as this holder's one run. A schedule continues unaffected.</summary>
     public void BeginRequested(JobView view, long number, List<Action<RunNowReply>> requests)
     {
         var after = _schedule is null ? JobPhase.Done : Phase;
@@ -362,7 +362,7 @@ internal sealed class JobRuns
         }
     }
 
-    /// <summary>Returns null if a quorum does not know of the run yet, or the lease has just ended.</summary>
+    /// <summary>Begins a run. Returns null if a quorum does not know of the run yet, or the lease has just ended.</summary>
     private ActiveRun? TryBegin(JobView view, JobRun occasion, JobPhase after)
     {
         // No successor repeats an extra run of a scheduled job, so its crash need not be counted.

@@ -30,7 +30,7 @@ public sealed class JobSchedule
 
     private JobSchedule(TimeSpan period) => _period = period;
 
-    /// <summary>Why it may not mean what its author thinks; null if nothing suggests that.</summary>
+    /// <summary>Why the schedule may not mean what its author intends; null if nothing suggests that.</summary>
     internal string? Doubt { get; }
 
     /// <inheritdoc cref="Parse"/>
@@ -166,7 +166,10 @@ public sealed class JobSchedule
     private static CronFormat FormatOf(string[] fields) =>
         fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
 
-    /// <summary>The seed is the same in every process. Only an expression with H gets one, because a seed also moves macros such as @daily.</summary>
+    /// <summary>
+    /// Parses an expression with H, with a seed from the job's name that is the same in every process. Other expressions get no seed, because a seed also moves
+    /// macros such as @daily.
+    /// </summary>
     private static CronExpression ParseHashed(string[] fields, string job) =>
         CronExpression.Parse(
             string.Join(' ', fields),
@@ -174,7 +177,10 @@ public sealed class JobSchedule
             (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(job)) & int.MaxValue)
         );
 
-    /// <summary>Quartz counts weekdays from Sunday as 1, and cron from Monday. Only Quartz needs a question mark, which gives it away.</summary>
+    /// <summary>
+    /// Returns a warning if a numeric weekday seems to be written for Quartz, where 1 is Sunday and not Monday. A question mark is the sign, because only
+    /// Quartz needs one.
+    /// </summary>
     private static string? DoubtOfWeekday(string[] fields)
     {
         if (fields is not [.., "?", _, [>= '1' and <= '7' and var digit, ..] weekday])
@@ -188,7 +194,9 @@ public sealed class JobSchedule
         return $"In its weekday '{weekday}', {digit} is {here}. In Quartz it is {inQuartz}. Write days by their names, such as {name}";
     }
 
-    /// <summary>Without it the binder of .NET passes over a schedule, and the job runs at once.</summary>
+    /// <summary>
+    /// Converts a text to a schedule. Without this converter, the configuration binder would skip the schedule, and the job would run at once.
+    /// </summary>
     private sealed class FromText : TypeConverter
     {
         public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) =>

@@ -5,9 +5,9 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>How the application's code of a run has ended.</summary>
-/// <param name="Fault">What it has thrown; null if it has returned.</param>
-/// <param name="HasLostLease">Whether the lease under which it began has ended.</param>
-/// <param name="LacksLock">Whether it could not get or keep the lock of <see cref="ClusterJobOptions.AcquireLock"/>.</param>
+/// <param name="Fault">The exception that the code has thrown; null if the code has returned.</param>
+/// <param name="HasLostLease">Whether the lease under which the run began has ended.</param>
+/// <param name="LacksLock">Whether the run could not get or keep the lock of <see cref="ClusterJobOptions.AcquireLock"/>.</param>
 internal readonly record struct RunEnd(Exception? Fault, bool HasLostLease, bool LacksLock);
 
 /// <summary>Runs the application's code of a job, without the job's lock, and cancels it. One run is under way at a time.</summary>
@@ -67,7 +67,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             running.HasLostLease = true;
             effects.Post(() => End(running, new OperationCanceledException()));
 
-            // If all members are starved, one of them must wait long enough in the end.
+            // The timeout doubles, so that some member waits long enough in the end if all members are starved.
             _warningDelay *= 2;
         }
 
@@ -94,12 +94,12 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         }
     }
 
-    /// <summary>A run that was withdrawn ends a second time when it gets its thread.</summary>
+    /// <summary>Reports the end of a run once. A second call, which comes when a withdrawn run gets its thread after all, is ignored.</summary>
     private void End(Running running, Exception? fault)
     {
         if (ReferenceEquals(_run, running))
         {
-            // What the job has left running ends with it.
+            // Cancel the token, so that tasks that the job has left running end with the run.
             Cancel();
             _run = null;
             _warningDelay = running.IsWithdrawn ? _warningDelay : FirstWarningDelay;
@@ -142,7 +142,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
             OnLeaseChanged(lease.Refresh());
         }
 
-        // A member that cannot reach this one begins about one settle time after the cancellation.
+        // Warn if the run outlasts its cancellation by the settle time, because a member that cannot reach this member begins about then.
         using var alarm = setup.Clock.CreateTimer(
             _ => WarnIfRunning(running),
             null,
@@ -188,7 +188,7 @@ internal sealed class JobWork(IExtensionEffects effects, JobSetup setup, ILogger
         AwakeTime QueuedAt
     )
     {
-        /// <summary>A run either begins or is withdrawn, and this guards that choice.</summary>
+        /// <summary>The lock that ensures that a run either begins or is withdrawn, and never both.</summary>
         public Lock Beginning { get; } = new();
 
         public bool HasBegun { get; set; }

@@ -5,10 +5,10 @@ namespace Swim.Partitioning;
 /// <summary>Finds the member that holds a job, and has it run the job.</summary>
 internal sealed class RunNow(JobCalls calls)
 {
-    // Long enough for a lease with the default options to pass on after the loss of its holder.
+    // How long a request waits for a holder. The time lets a lease with the default options pass on after the loss of its holder.
     private static readonly TimeSpan MaxWaitForHolder = TimeSpan.FromSeconds(30);
 
-    // Within this time a job that has just been started is known to all.
+    // How long a request waits for an unknown job. Within this time, a job that has just been started is known to all members.
     private static readonly TimeSpan MaxWaitForJob = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
@@ -22,7 +22,7 @@ internal sealed class RunNow(JobCalls calls)
         var search = new RunNow(calls);
         var began = TimeProvider.System.GetTimestamp();
 
-        // The pause grows, because each round calls all members that have jobs. It is in real time, so that a test's clock need not advance.
+        // The interval grows, because each round calls all members that have jobs. The wait is in real time, so that a test's clock need not advance.
         for (var pause = AskInterval; ; pause = pause < AskTimeout / 4 ? 2 * pause : pause)
         {
             // The last attempt begins after the limit, so that a pause of this process does not use the time up.
@@ -47,7 +47,7 @@ internal sealed class RunNow(JobCalls calls)
         }
     }
 
-    /// <summary>Asks first who could run it, so that no two members are asked for a run. Returns null if no member has the job.</summary>
+    /// <summary>Finds a member that could run the job, and asks only that member for a run. Returns null if no member has the job.</summary>
     private async Task<RunNowReply?> TryAsync(CancellationToken stop)
     {
         var question = calls.Question();

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// When a job with a schedule is due. Its last run is a state of the cluster. Of two states the later write stands, which after a
-/// partition or a restart may be the earlier run. So each member keeps the latest that it saw, and says it again.
+/// Decides when a job with a schedule is due. The job's last run is a shared state, in which the later write wins. After a partition or a restart, that write
+/// may carry an earlier run. So each member remembers the latest run that it has seen, and writes that run again.
 /// </summary>
 internal sealed class ScheduledRuns(
     string name,
@@ -21,10 +21,10 @@ internal sealed class ScheduledRuns(
     private static readonly TimeSpan UsualSkew = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxSkew = TimeSpan.FromHours(1);
 
-    // A run that begins later than this after its time makes up for it.
+    // A run that begins more than this long after its scheduled time counts as a catch-up run.
     private static readonly TimeSpan UsualDelay = TimeSpan.FromSeconds(5);
 
-    // The first member of a cluster tries its seeds before SettleTime begins.
+    // The time allowed for the first member of a cluster to try its seeds, before SettleTime begins.
     private static readonly TimeSpan UsualJoinTime = TimeSpan.FromSeconds(30);
 
     private readonly SteadyTime _time = new(MaxSkew);
@@ -47,7 +47,9 @@ internal sealed class ScheduledRuns(
     public bool IsNew =>
         Known is { HasRun: false } start && _time.Now - start.Time < options.SettleTime + UsualJoinTime;
 
-    /// <summary>What every member does in each step, whether it is its turn or not.</summary>
+    /// <summary>
+    /// Updates the known last run from the shared state and the lease. Every member calls this in each step, whether it holds the job or not.
+    /// </summary>
     /// <param name="view">What the member knows.</param>
     /// <param name="keyName">The name of the job in the key of its state.</param>
     /// <param name="reported">The last run as the lease has it, which arrives sooner than the state.</param>
@@ -103,7 +105,7 @@ internal sealed class ScheduledRuns(
         );
     }
 
-    /// <summary>All times that went by before this run are done with it.</summary>
+    /// <summary>Records a successful run, which also covers all scheduled times before the run was planned.</summary>
     public void Succeeded(LatestRun run)
     {
         _ended = new RunMark(run.PlannedAt, HasRun: true);
@@ -127,8 +129,8 @@ internal sealed class ScheduledRuns(
     }
 
     /// <summary>
-    /// Gives up all times until now, by letting the schedule begin anew. That reaches the other members and the last-run file, also those of
-    /// earlier releases, and does not count as a success.
+    /// Skips all scheduled times until now, by letting the schedule apply anew from now. The skip reaches the last-run file and the other members, also those
+    /// of earlier releases, and does not count as a success.
     /// </summary>
     public void Skip(TimeSpan elapsed, DateTimeOffset clock)
     {
@@ -140,8 +142,9 @@ internal sealed class ScheduledRuns(
     public void ForgetFailures() => (_retryAt, _loggedDue) = (default, default);
 
     /// <summary>
-    /// R22.6: follows the times that the holder has run or skipped. That happens when this member hears of them, so that a handover does not
-    /// begin the wait for the next time anew. It happens only once, because this member's clock may be set back by more than an hour later.
+    /// R22.6: advances the schedule's time to the times that the holder has run or skipped. This happens as soon as this member hears of them, so that a
+    /// handover does not restart the wait for the next time. Each time is followed only once, because this member's clock may later be set back by more than an
+    /// hour.
     /// </summary>
     private void FollowHolder(RunMark? reported)
     {
@@ -162,8 +165,8 @@ internal sealed class ScheduledRuns(
     }
 
     /// <summary>
-    /// A successor waits for its own clock to reach a plausible time of the holder. It cannot wait for a later one without pausing the job,
-    /// nor ignore it without repeating scheduled times, so the schedule continues from there.
+    /// Continues the schedule from a time that the holder has reached, if that time is implausibly far ahead of this member's clock. Waiting for such a time
+    /// would pause the job, and ignoring it would repeat scheduled times.
     /// </summary>
     private void Follow(DateTimeOffset? reached)
     {
@@ -173,7 +176,9 @@ internal sealed class ScheduledRuns(
         }
     }
 
-    /// <summary>A time whose run has failed is not done, but it was not missed either. All attempts for one time agree.</summary>
+    /// <summary>
+    /// Whether a run makes up for missed times. A time whose run has failed was not missed, and all attempts for one time get the same answer.
+    /// </summary>
     private bool IsCatchUp(DateTimeOffset scheduledAt, DateTimeOffset firstUndone, LatestRun? latest)
     {
         var isLate = _time.Now - scheduledAt > UsualDelay;
@@ -188,7 +193,9 @@ internal sealed class ScheduledRuns(
         return isLate || (wasTried ? NextAfter(latest!.ScheduledAt) : firstUndone) < scheduledAt;
     }
 
-    /// <summary>If the schedule has replaced another, it applies from the start of this process.</summary>
+    /// <summary>
+    /// Publishes this member's schedule, and returns since when it applies. A schedule that has replaced another applies from the start of this process.
+    /// </summary>
     private DateTimeOffset? ScheduleSince(DateTimeOffset now)
     {
         var text = $"{options.Schedule} {options.TimeZone.Id}";
@@ -219,7 +226,7 @@ internal sealed class ScheduledRuns(
 
         effects.Save(saved = _known, history.Schedule ?? savedSchedule);
 
-        // One that the lease has just brought is shared by its own member.
+        // A last run that the lease has just reported is not written here, because the member that ran it writes it.
         var isOnItsWay =
             _known == _reported
             && now - _known.Time < UsualSkew
@@ -238,8 +245,8 @@ internal sealed class ScheduledRuns(
     }
 
     /// <summary>
-    /// A clock that is ahead may have made the next run early. A run beyond that one was timed by a wrong clock, and would hold
-    /// the job up until then.
+    /// Whether the time of a last run is believable. A clock that is ahead may have made the next run early. A run beyond the next one was timed by a wrong
+    /// clock, and would delay the job until that time.
     /// </summary>
     private bool IsPlausible(DateTimeOffset run, DateTimeOffset now) =>
         run <= now + UsualSkew || (run <= now + MaxSkew && run < NextAfter(NextAfter(now)));

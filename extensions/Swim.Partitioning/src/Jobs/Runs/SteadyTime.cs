@@ -29,7 +29,7 @@ internal sealed class SteadyTime(TimeSpan maxStep)
         _elapsed = elapsed;
     }
 
-    /// <summary>If another clock has reached a later time, this continues as if its own clock had been set back from there.</summary>
+    /// <summary>Jumps forward to a time that another member's clock has reached, and continues as if the own clock had been set back from that time.</summary>
     public void ContinueFrom(DateTimeOffset reached)
     {
         if (reached > Now && reached - Clock <= maxStep)
@@ -39,7 +39,7 @@ internal sealed class SteadyTime(TimeSpan maxStep)
         }
     }
 
-    /// <summary>How long it really takes until this time reaches a later one.</summary>
+    /// <summary>Returns the real duration until <see cref="Now"/> reaches a later time.</summary>
     public TimeSpan Until(DateTimeOffset time)
     {
         var ahead = time - Now;

@@ -16,10 +16,10 @@ internal sealed class WorkThreads : INotifyCompletion
 
     private readonly Queue<Action> _waiting = [];
 
-    // The threads that are about to take work. There is at least one while work waits.
+    // The number of threads that are about to dequeue work. It is at least 1 while work waits.
     private int _free;
 
-    // Whether the one free thread has yet to be allowed by the system, and whether a thread of the pool stands in for it.
+    // Whether the system has refused to start the free thread so far, and whether a pool thread runs the work instead.
     private bool _isRefused;
     private bool _usesPool;
 
@@ -62,7 +62,9 @@ internal sealed class WorkThreads : INotifyCompletion
         }
     }
 
-    /// <summary>R20.15: the pool may have a thread to spare. Work that blocks must not take all of them, so only one is used.</summary>
+    /// <summary>
+    /// R20.15: runs the waiting work on the thread pool while no thread can be started. Only one pool thread is used, because the work may block.
+    /// </summary>
     private void UsePoolIfRefused()
     {
         lock (_waiting)
@@ -106,7 +108,7 @@ internal sealed class WorkThreads : INotifyCompletion
 
     private void Serve()
     {
-        // A thread that is only busy, and not blocked, gets the time to return for the work that waits.
+        // Sleep briefly, so that a thread that is busy but not blocked can return and run the waiting work.
         Thread.Sleep(1);
 
         while (Dequeue() is { } work)

@@ -3,7 +3,7 @@ using Swim.Core.Leases;
 
 namespace Swim.Partitioning;
 
-/// <summary>Converts between the messages of the step and their JSON, which members without an exchange speak.</summary>
+/// <summary>Converts lease messages to and from the JSON that members of earlier releases send, with one call per request.</summary>
 internal static class JsonForms
 {
     public static LeaseRequest ToJson(this Request<NodeIdentity> request) =>
@@ -44,7 +44,7 @@ internal static class JsonForms
             ToStep(reply.News)
         );
 
-    /// <summary>Whether its lists can be passed on in an exchange.</summary>
+    /// <summary>Whether the member lists in the news are short enough to be passed on in the binary format.</summary>
     public static bool IsInBounds(this LeaseNews news) =>
         new[]
         {
@@ -66,7 +66,7 @@ internal static class JsonForms
                 : null,
             news.Left,
             news.Ended,
-            // A member without an exchange would refuse the whole message for a report without a run.
+            // A report without a run is left out, because a member of an earlier release would refuse the whole message.
             news.Progress?.Value
                 is JobProgress { Run: not null } progress
                 ? progress
@@ -74,7 +74,10 @@ internal static class JsonForms
             news.IsStopping
         );
 
-    /// <summary>R24.2: the reader knows no witness votes. It gets no tiebreaker in place of one, so that it counts no half as a quorum.</summary>
+    /// <summary>
+    /// R24.2: converts a list of voters. A list with a witness vote gets no tiebreaker, so that a reader that knows no witness votes counts no half as a
+    /// quorum.
+    /// </summary>
     private static VotersJson ToJson(LeaseVoters<NodeIdentity> voters) =>
         new(voters.Members, voters.WitnessVote is null ? voters.Tiebreaker?.Value : null);
 

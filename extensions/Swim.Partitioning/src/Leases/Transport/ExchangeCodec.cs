@@ -9,8 +9,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>R22.11: one call about all leases of two members.</summary>
-/// <param name="Sequence">Is one more than that of the last exchange only if the sender has got its reply.</param>
-/// <param name="Withdrawn">The leases whose renewals no longer stand.</param>
+/// <param name="Sequence">The number of the exchange. It follows the previous number without a gap only if the sender has received the previous reply.</param>
+/// <param name="Withdrawn">The leases whose renewals the exchanges no longer repeat.</param>
 internal sealed record Exchange(
     long Sequence,
     LeaseId[] Withdrawn,
@@ -18,8 +18,8 @@ internal sealed record Exchange(
 );
 
 /// <summary>The reply to an <see cref="Exchange"/>.</summary>
-/// <param name="IsRepeated">Whether the receiver has granted all standing renewals again, but for those that have lapsed.</param>
-/// <param name="Lapsed">The leases whose renewals no longer stand.</param>
+/// <param name="IsRepeated">Whether the receiver has granted all repeated renewals again, except the lapsed ones.</param>
+/// <param name="Lapsed">The leases whose renewals the receiver no longer grants by repetition.</param>
 /// <param name="Replies">The reply to each request, or null if it has none.</param>
 internal sealed record ExchangeReply(bool IsRepeated, LeaseId[] Lapsed, Reply<NodeIdentity>?[] Replies);
 
@@ -116,7 +116,7 @@ internal static class ExchangeCodec
         return stream.ToArray();
     }
 
-    /// <summary>Bytes after the end are ignored, so that a later release can append fields.</summary>
+    /// <summary>Decodes a message, or returns null if it is malformed. Bytes after the end are ignored, so that a later release can append fields.</summary>
     private static T? Decode<T>(ReadOnlyMemory<byte> bytes, Func<Reader, T?> read)
         where T : class
     {
@@ -232,7 +232,7 @@ internal static class ExchangeCodec
             WriteOptional(voters.WitnessVote);
         }
 
-        /// <summary>An identity is written once in a message, and is an index from then on.</summary>
+        /// <summary>Writes an identity in full the first time in a message, and as an index afterwards.</summary>
         private void Write(NodeIdentity identity)
         {
             if (_indexes.TryGetValue(identity, out var index))
@@ -259,7 +259,7 @@ internal static class ExchangeCodec
 
     private sealed class Reader(Stream stream) : BinaryReader(stream)
     {
-        // The leases of one holder mostly have the same voters, and a joint electorate has two lists.
+        // How many member lists are kept for reuse. The leases of one holder mostly have the same voters, and a joint electorate has two lists.
         private const int RememberedLists = 4;
 
         private readonly List<NodeIdentity> _identities = [];
@@ -298,7 +298,9 @@ internal static class ExchangeCodec
             return items;
         }
 
-        /// <summary>Each item has at least a byte, so a count cannot make the reader allocate much more than it has received.</summary>
+        /// <summary>
+        /// Reads a count, and refuses a count above the remaining bytes, so that a message cannot make the reader allocate much more than its size.
+        /// </summary>
         private int ReadCount(int most) =>
             Read7BitEncodedInt() is >= 0 and var count
             && count <= Math.Min(most, BaseStream.Length - BaseStream.Position)
@@ -337,7 +339,7 @@ internal static class ExchangeCodec
         private LeaseVoters<NodeIdentity> ReadVoters() =>
             new(ReadMembers(), ReadOptionalIdentity(), ReadOptionalNumber());
 
-        /// <summary>Equal lists in a message share one array, because no step changes a list.</summary>
+        /// <summary>Reads a list of members. Equal lists in a message share one array, which is safe because no step changes a list.</summary>
         private NodeIdentity[] ReadMembers()
         {
             _members.Clear();

@@ -5,8 +5,8 @@ namespace Swim.Partitioning;
 
 /// <summary>A renewal that this member has granted, and grants again with each exchange of its holder.</summary>
 /// <param name="Request">The renewal.</param>
-/// <param name="Reply">What the holder takes the reply to be.</param>
-/// <param name="Source">Answers the exchanges that repeat it.</param>
+/// <param name="Reply">The reply that the holder assumes for each repetition.</param>
+/// <param name="Source">The object that answers the exchanges that repeat the renewal.</param>
 internal sealed record ImplicitRenewal(
     NodeIdentity Holder,
     Request<NodeIdentity> Request,
@@ -14,7 +14,10 @@ internal sealed record ImplicitRenewal(
     ImplicitRenewals Source
 );
 
-/// <summary>R22.11: answers the exchanges of one other member. <see cref="Incoming"/> has the rules for what stands.</summary>
+/// <summary>
+/// R22.11: answers the exchanges of one other member. An exchange is one call for all leases, and implicitly repeats each standing renewal, which is a renewal
+/// that was granted before. <see cref="Incoming"/> has the rules for which renewals stand.
+/// </summary>
 internal sealed class ImplicitRenewals
 {
     private IncomingRenewals<LeaseId> _state = Incoming.empty<LeaseId>();
@@ -29,7 +32,7 @@ internal sealed class ImplicitRenewals
             ? new OwnRepetition<NodeIdentity>(standing.Holder, standing.Request, time.Value)
             : default(FSharpValueOption<OwnRepetition<NodeIdentity>>);
 
-    /// <summary>Ends a standing renewal that would now get another reply. It must come after each step.</summary>
+    /// <summary>Ends a standing renewal that would now get another reply. Must be called after each step of a lease.</summary>
     public static void Review(KeptLease lease, AwakeTime now)
     {
         if (
@@ -43,9 +46,9 @@ internal sealed class ImplicitRenewals
     }
 
     /// <param name="sender">The other member.</param>
-    /// <param name="exchange">What it has sent.</param>
+    /// <param name="exchange">The exchange that the other member has sent.</param>
     /// <param name="leases">The leases of this member.</param>
-    /// <param name="keeper">Takes their steps.</param>
+    /// <param name="keeper">Runs the steps of the leases.</param>
     public ExchangeReply Answer(
         NodeIdentity sender,
         Exchange exchange,

@@ -10,10 +10,10 @@ internal interface ILeaseSteps
 {
     StepResult Step(KeptLease lease, LeaseEvent<NodeIdentity> happened);
 
-    /// <summary>Comes before the steps that the end of a call causes. A call that has failed may have brought news of a process.</summary>
+    /// <summary>Brings the leases up to date before the result of a call is handled. A failed call may have shown that a process has ended.</summary>
     void CatchUp(bool mayHaveNews);
 
-    /// <summary>Has the links send what waits, in a later callback. Requests of many leases then share a call.</summary>
+    /// <summary>Schedules the sending of all queued requests for a later callback, so that the requests of many leases share a call.</summary>
     void FlushSoon();
 }
 
@@ -32,7 +32,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     // Beyond this many waiting requests no lease begins a poll, so that each claim is answered in time.
     private const int MaxBacklog = 2 * ExchangeCodec.MaxRequests;
 
-    // The end of a process can only be told from a rejecting firewall if a connection to it was open, and idle ones close after a minute.
+    // The longest time without a call. A crash can be told from a rejecting firewall only if a connection was open, and idle connections close after a minute.
     private const long ContactPeriod = 20 * TimeSpan.TicksPerSecond;
 
     private readonly Queue<Item> _asks = [];
@@ -47,13 +47,13 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private bool _hasFailed;
     private bool _wantsCall;
 
-    /// <summary>The side of this member as a voter.</summary>
+    /// <summary>Answers the other member's exchanges, for which this member is the voter.</summary>
     public ImplicitRenewals Incoming { get; } = new();
 
-    /// <summary>The leases whose promise the other member has.</summary>
+    /// <summary>How many leases this member has promised to the other member.</summary>
     public int Promises { get; set; }
 
-    /// <summary>A member that does not answer holds up no other lease.</summary>
+    /// <summary>Whether too many requests are queued. A link whose last call has failed never counts, so that a silent member delays no other lease.</summary>
     public bool IsCongested => !_hasFailed && _asks.Count + _due.Count > MaxBacklog;
 
     public bool IsIdle => !_isCalling && _asks.Count + _outgoing.Renewals.Count + Promises == 0;
@@ -88,7 +88,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             ? new(peer, times.Value.SentAt, times.Value.GrantedAt)
             : null;
 
-    /// <summary>Is called once a second.</summary>
+    /// <summary>Requeues the renewals that must be sent again, and decides whether a call is needed. Is called once a second.</summary>
     /// <param name="isActive">Whether membership has the other member as active.</param>
     public void Beat(bool isActive)
     {
@@ -96,7 +96,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         _later.ForEach(_due.Enqueue);
         _later.Clear();
 
-        // Only a call finds out that the process of a holder has ended.
+        // Call a holder whose renewal is late, because only a call shows that its process has ended.
         var isLate = Promises > 0 && now - Incoming.HeardAt >= 3 * LeaseState.RenewalPeriod / 2;
         var isQuiet = isActive && now - AwakeTime.Max(_calledAt, Incoming.HeardAt) >= ContactPeriod;
         _wantsCall |= _outgoing.Renewals.Count > 0 || isLate || isQuiet;
@@ -122,7 +122,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     {
         List<Item> items = [];
 
-        // Each kind has half of the room for itself, so that neither can starve the other.
+        // Questions and renewals each have half of the call for themselves, so that neither kind can starve the other.
         while (items.Count < Math.Max(most / 2, most - _due.Count) && _asks.TryDequeue(out var question))
         {
             items.Add(question);
@@ -196,7 +196,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         }
     }
 
-    /// <summary>The requests that have waited throughout the call fail with it, so that a silent member does not delay them further.</summary>
+    /// <summary>
+    /// Fails the requests of a call, and also the requests that were queued throughout the call, so that a silent member does not delay them further.
+    /// </summary>
     private void Fail(List<Item> items)
     {
         (_outgoing, var again) = Outgoing.failed(_outgoing);
@@ -245,7 +247,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         _wantsCall = false;
         items.ForEach(CallFor);
 
-        // The member refuses an empty request, which is all that it takes to learn whether its process runs.
+        // Send an empty request, because even its refusal shows that the member's process runs.
         if (
             isContact
             && _offer.Subscriptions.Keys.FirstOrDefault(name => LeaseId.Parse(name) is not null) is { } any

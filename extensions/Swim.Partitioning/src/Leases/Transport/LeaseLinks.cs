@@ -55,7 +55,7 @@ internal sealed class LeaseLinks(
         }
     }
 
-    /// <summary>Is called once a second. It also drops the links that are no longer used.</summary>
+    /// <summary>Passes the once-a-second beat to each link, and drops the links that are no longer used.</summary>
     public void Beat(bool hasLeases)
     {
         foreach (var (peer, link) in _links)
@@ -72,8 +72,8 @@ internal sealed class LeaseLinks(
 
     public void Flush() => _links.Values.ToList().ForEach(link => link.Flush());
 
-    /// <summary>R22.11: what the voters of a holder have granted since its last step.</summary>
-    /// <param name="own">The holder repeats its own grant with each beat.</param>
+    /// <summary>R22.11: returns the grants that the voters have repeated since the holder's last step.</summary>
+    /// <param name="own">The holder's own grant, which the holder repeats once a second.</param>
     public Repetition<NodeIdentity>[] FindRepetitions(KeptLease lease, Repetition<NodeIdentity> own)
     {
         if (lease.State.Role is not Role<NodeIdentity>.Holding { tenure.Peers: var peers })

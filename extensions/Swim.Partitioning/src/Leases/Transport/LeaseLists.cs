@@ -5,10 +5,11 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.12: knows which leases each member has. An offer has room for the names of only some, so it also has a digest of all. The instances of
-/// a service have the same digest, and need not ask each other. The list of any other member is fetched once for each digest.
+/// R22.12: tracks which leases each member has. A member's offer (the capabilities in its metadata) has room for only some lease names, so it also carries a
+/// digest of the whole list. The instances of a service have the same digest, and need not ask each other. The list of any other member is fetched once for
+/// each digest.
 /// </summary>
-/// <param name="effects">Those of the keeper.</param>
+/// <param name="effects">The effects of the lease keeper.</param>
 /// <param name="changed">Is called when the list of another member has arrived.</param>
 internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
 {
@@ -22,14 +23,14 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     private LeaseId[] _shown = [];
     private ulong _digest;
 
-    /// <summary>Whether the offer has yet to say what this member has, or to show a name that another member needs.</summary>
+    /// <summary>Whether this member's offer is outdated, because the leases have changed or another member needs a lease's name.</summary>
     public bool HasNews { get; private set; }
 
     /// <summary>Whether a member knows this member's leases only by the names in its offer.</summary>
     public static bool ReadsOnlyNames(MemberOffer offer) =>
         offer.SpeaksChannels && !offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
 
-    /// <param name="isNamed">Whether the offer is to have its name if there is room.</param>
+    /// <param name="isNamed">Whether the offer is to include the lease's name if there is room.</param>
     public void Add(LeaseId lease, bool isNamed)
     {
         HasNews |= _own.Add(lease);
@@ -46,7 +47,9 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         _named.Remove(lease);
     }
 
-    /// <summary>A member whose list has not arrived may have any lease, so none is founded without it.</summary>
+    /// <summary>
+    /// Whether a member may have a lease. That is true while the member's list has not arrived, so that no lease is founded without the member.
+    /// </summary>
     public bool MayHave(NodeIdentity member, LeaseId lease) =>
         _others.TryGetValue(member, out var other) && other.Leases?.Contains(lease) != false;
 
@@ -57,7 +60,9 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     /// <summary>The answer to a member that fetches this one's list.</summary>
     public byte[] Encode() => ExchangeCodec.WriteList(_announced);
 
-    /// <summary>Puts the digest into the offer, and the names for members without an exchange. Those that such a member has come first.</summary>
+    /// <summary>
+    /// Puts the digest into the offer, and the lease names for members of earlier releases. The names of leases that such a member has come first.
+    /// </summary>
     /// <exception cref="SwimMessageException">It is the first call, and the offer has no room.</exception>
     public void Announce()
     {
@@ -122,7 +127,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         }
     }
 
-    /// <summary>The sum does not depend on the order.</summary>
+    /// <summary>Returns the sum of the hashes of the leases, which does not depend on their order.</summary>
     private static ulong DigestOf(IEnumerable<LeaseId> leases)
     {
         Span<byte> bytes = stackalloc byte[ExchangeCodec.IdSize];
@@ -144,7 +149,9 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
             ? digest
             : null;
 
-    /// <summary>The list of a silent member cannot be fetched, so its names must do if it has not arrived before.</summary>
+    /// <summary>
+    /// Keeps the last known lease list of each silent member. If no list has arrived, the names in the offer are used, because a silent member cannot be asked.
+    /// </summary>
     private void KeepSilent(MemberView view)
     {
         foreach (var back in _silent.Keys.Where(member => !view.Silences.ContainsKey(member)).ToList())
@@ -175,7 +182,9 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         return new OtherList(offer, digest, ReadsOnlyNames(offer) ? [.. named] : []) { Leases = leases };
     }
 
-    /// <summary>A list with another digest is older or newer than the offer. The offer then changes again, or the next call gets the right one.</summary>
+    /// <summary>
+    /// Stores a fetched list if it matches the digest in the offer. Otherwise the offer will change again, or the next call gets the right list.
+    /// </summary>
     private void OnReply(OtherList other, CallEnd end)
     {
         other.IsAsked = false;
@@ -192,8 +201,8 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     }
 
     /// <summary>What is known about one offer of another member.</summary>
-    /// <param name="Digest">Its digest; null if it has none.</param>
-    /// <param name="Needed">The leases that it can only take part in if this member shows their names.</param>
+    /// <param name="Digest">The digest in the offer; null if the offer has none.</param>
+    /// <param name="Needed">The leases whose names this member must show, because the other member reads only names.</param>
     private sealed record OtherList(MemberOffer Offer, ulong? Digest, LeaseId[] Needed)
     {
         /// <summary>Null until the list has arrived.</summary>
