@@ -6,8 +6,8 @@ using System.Runtime.Loader;
 namespace Swim;
 
 /// <summary>
-/// Reports libraries of different versions that use each other's internals, as <c>Swim.Core.targets</c> does in a build. Any library may be
-/// the only new one among copied files, so <c>Package.props</c> compiles this file into each, and it uses no type of Swim.
+/// Warns if Swim libraries that use each other's internals have different versions, as <c>Swim.Core.targets</c> does in a build. Among copied files, any
+/// library may be the only new library. So <c>Package.props</c> compiles this file into each library, and the file uses no type of Swim.
 /// </summary>
 file static class VersionCheck
 {
@@ -104,7 +104,7 @@ file static class VersionCheck
     private static bool IsOlder(string first, string second) =>
         string.CompareOrdinal(SortKeyOf(first), SortKeyOf(second)) < 0;
 
-    /// <summary>Numbers get the same width, and a release ends with a character that follows those of its prereleases.</summary>
+    /// <summary>Returns a text that sorts ordinally as versions do. Numbers are padded to one width, and a release sorts after its prereleases.</summary>
     private static string SortKeyOf(string version)
     {
         var parts = version
@@ -113,7 +113,7 @@ file static class VersionCheck
         return string.Join(' ', parts) + (version.Contains('-') ? "" : "~");
     }
 
-    /// <summary>The registration of services can already fail, and there is no logger at that time.</summary>
+    /// <summary>Writes a warning once to stderr and stores it for the log. No logger exists yet, and the registration of services can already fail.</summary>
     [SuppressMessage("Reliability", "CA2002", Justification = "The libraries share no object of their own.")]
     private static void Report(string message)
     {

@@ -4,12 +4,12 @@ using Swim.Core;
 namespace Swim;
 
 /// <summary>
-/// R17.11: converts between the age that an item has in memory and the item that follows it in a packet. That item has the form of an answer
-/// with version 0, which no event has, so a member of an earlier release ignores it.
+/// R17.11: converts the age of an event between its form in memory and its form in a packet. In a packet, the age is an extra item that follows the event.
+/// The extra item has the form of an answer with version 0, which no event has, so a member of an earlier release ignores it.
 /// </summary>
 internal static class AgeItems
 {
-    /// <summary>Adds an item for each age, with its present value.</summary>
+    /// <summary>Returns the items, and after each item that carries an age, an extra item with the current age.</summary>
     public static SharedItem<TIdentity>[] Expand<TIdentity>(
         ReadOnlySpan<SharedItem<TIdentity>> items,
         HostView host
@@ -35,7 +35,7 @@ internal static class AgeItems
         return [.. expanded];
     }
 
-    /// <summary>Gives each item of a packet the age that follows it. An event without one counts as new.</summary>
+    /// <summary>Merges each age item of a packet into the item before it. An event without an age item gets the age zero.</summary>
     public static IEnumerable<SharedItem<TIdentity>> Fold<TIdentity>(
         List<SharedItem<TIdentity>> items,
         HostView host
@@ -59,7 +59,9 @@ internal static class AgeItems
         }
     }
 
-    /// <summary>The owners must be equal, because the core counts the size of an age by the owner of its item (R18.4).</summary>
+    /// <summary>
+    /// Whether the next item is the age of this item. The owners must be equal, because the core computes the size of an age from the item's owner (R18.4).
+    /// </summary>
     private static bool IsAgeOf<TIdentity>(SharedItem<TIdentity> item, SharedItem<TIdentity> next) =>
         item.Kind is SharedItemKind.Event or SharedItemKind.Answer
         && next

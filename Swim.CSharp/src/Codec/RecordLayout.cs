@@ -7,10 +7,10 @@ internal interface IIdentityBytes<TIdentity>
 {
     int SizeOf(TIdentity identity);
 
-    /// <summary>Returns the number of bytes that it has written.</summary>
+    /// <summary>Writes an identity, and returns the number of bytes written.</summary>
     int Write(TIdentity identity, Span<byte> destination);
 
-    /// <summary>Reads an identity at a position, and moves that past it.</summary>
+    /// <summary>Reads an identity at a position, and advances the position past the identity.</summary>
     bool TryRead(ReadOnlySpan<byte> source, ref int at, out TIdentity identity);
 }
 

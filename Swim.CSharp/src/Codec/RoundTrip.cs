@@ -1,7 +1,7 @@
 namespace Swim;
 
-/// <summary>Has a codec write and read one header or record, and says what went wrong.</summary>
-/// <param name="typeName">The name of the value's type, for the sentences.</param>
+/// <summary>Tests a codec by writing one header or record and reading it back, and describes each fault.</summary>
+/// <param name="typeName">The name of the value's type, for the descriptions of faults.</param>
 /// <param name="sizeOf">The codec's method for the size.</param>
 /// <param name="encode">The codec's method for writing.</param>
 /// <param name="decode">The codec's method for reading.</param>
@@ -21,7 +21,9 @@ internal sealed class RoundTrip<TValue>(
 
     public delegate bool Decoder(ReadOnlySpan<byte> source, out TValue value, out int bytesRead);
 
-    /// <summary>Many values show the same fault, so each fault has a subject by which the caller keeps only the first.</summary>
+    /// <summary>
+    /// Returns the faults that this value reveals. Many values reveal the same fault, so the caller keeps only the first fault of each subject.
+    /// </summary>
     public IEnumerable<(string Subject, string Text)> FaultsOf(TValue value)
     {
         try
@@ -64,8 +66,8 @@ internal sealed class RoundTrip<TValue>(
     }
 
     /// <summary>
-    /// Writes the value over zeros and over ones. A byte that the codec has written is the same in both buffers, and any other differs.
-    /// Returns null unless it has written exactly the first <paramref name="size"/> bytes.
+    /// Encodes the value, and returns null unless the codec has written exactly the first <paramref name="size"/> bytes. The value is encoded over zeros and
+    /// over ones, so that only the written bytes are equal in both buffers.
     /// </summary>
     private byte[]? TryWrite(TValue value, int size)
     {

@@ -61,11 +61,11 @@ public sealed class SwimIdentityCodec<TIdentity> : ICodec<TIdentity>
         Func<BinaryReader, TIdentity> read
     ) : IIdentityBytes<TIdentity>
     {
-        // Three identities then fit into the 65,000 bytes of a header.
+        // The most bytes of one identity, so that three identities fit into the 65,000 bytes of a header.
         private const int MaxSize = 16_000;
         private const int LengthSize = 2;
 
-        // A packet has dozens of identities, and each is written once for its size and once for its bytes.
+        // The writer is reused, because a packet has dozens of identities, and each is written once for its size and once for its bytes.
         [ThreadStatic]
         private static BinaryWriter? _writer;
 
@@ -100,7 +100,7 @@ public sealed class SwimIdentityCodec<TIdentity> : ICodec<TIdentity>
             return identity is not null && BytesOf(identity).SequenceEqual(bytes);
         }
 
-        /// <summary>The bytes are valid until this thread writes the next identity.</summary>
+        /// <summary>Encodes an identity. The bytes are valid until this thread encodes the next identity.</summary>
         private ReadOnlySpan<byte> BytesOf(TIdentity identity)
         {
             // The function of another codec may have closed the stream.

@@ -6,11 +6,13 @@ using System.Text.Json.Serialization.Metadata;
 namespace Swim;
 
 /// <summary>
-/// The JSON of an identity for which the program has no converter. It also reads the default identity, which stands for "none" in
+/// Converts an identity to and from JSON if the program has no converter for identities. It also reads the default identity, which stands for "none" in
 /// events and evidence.
 /// </summary>
 /// <param name="fields">The contract by which the identity is an object.</param>
-/// <param name="isObject">Whether it writes an object in place of a string. It reads both, because another program may have other options.</param>
+/// <param name="isObject">
+/// Whether an identity is written as an object instead of a string. Both forms are read, because another program may have other options.
+/// </param>
 internal sealed class IdentityJson(JsonTypeInfo<IdentityFields> fields, bool isObject)
     : JsonConverter<NodeIdentity>
 {

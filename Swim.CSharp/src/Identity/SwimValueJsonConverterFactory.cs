@@ -42,14 +42,16 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
             );
     }
 
-    // The JSON of such a program must stay as its own converter has always written it.
+    // Whether the program has its own converter for addresses. Its JSON must then stay as that converter has always written it.
     private static bool ConvertsAddresses(JsonSerializerOptions options) =>
         Converts<IPEndPoint>(options) || Converts<IPAddress>(options);
 
     private static bool Converts<T>(JsonSerializerOptions options) =>
         options.Converters.Any(one => one is not SwimValueJsonConverterFactory && one.CanConvert(typeof(T)));
 
-    /// <summary>The contract under the program's options. Its own resolver may be a generated one that lacks the type.</summary>
+    /// <summary>
+    /// Returns the contract of a type under the program's options. Swim's resolver is added, because the program's generated resolver may lack the type.
+    /// </summary>
     private static JsonTypeInfo<T> Contract<T>(JsonSerializerOptions options)
     {
         var inner = new JsonSerializerOptions(options)

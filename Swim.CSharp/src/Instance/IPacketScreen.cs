@@ -1,7 +1,7 @@
 namespace Swim;
 
 /// <summary>
-/// R18.6: decides which members a packet may name. It is asked before the step, so the core and recordings see only what has passed.
+/// R18.6: decides which members a packet may name. The screen runs before the core's step, so the core and recordings see only what it has allowed.
 /// </summary>
 internal interface IPacketScreen<TIdentity>
 {

@@ -2,11 +2,14 @@ using Swim.Core;
 
 namespace Swim;
 
-/// <summary>Lets a host take the packets of its handovers (R17.7, R17.8) out of an instance. It is called during an operation, so it must not begin another.</summary>
+/// <summary>
+/// Lets a host observe an instance's packets and intercept those of handovers (R17.7, R17.8), which move shared data when a member joins or leaves. The
+/// instance calls the tap during an operation, so the tap must not begin another operation.
+/// </summary>
 internal interface IPacketTap<TIdentity>
     where TIdentity : IIdentity<TIdentity>
 {
-    /// <summary>Returns true if the core is not to get this packet. Its records are valid until the next packet arrives.</summary>
+    /// <summary>Returns true to withhold a packet from the core. The packet's records are valid until the next packet arrives.</summary>
     bool TryIntercept(in Packet<TIdentity> packet, ISwimRuntime<TIdentity> runtime);
 
     /// <summary>Is called with the digest that an acknowledgement carries (R16.2), before the core gets that packet.</summary>

@@ -1,6 +1,6 @@
 namespace Swim;
 
-/// <summary>What a host does with the age of an event (R17.11), which only the core and the codec can read.</summary>
+/// <summary>Gives a host access to the age of an event (R17.11), which otherwise only the core and the codec can read.</summary>
 internal static class ItemAges
 {
     /// <summary>Returns a copy of an item with the age of another, so that the pieces of an event carry its age.</summary>
@@ -9,7 +9,7 @@ internal static class ItemAges
         SharedItem<TIdentity> other
     ) => item.WithAge(other.Age);
 
-    /// <summary>The age of an event when its member has been running for this time.</summary>
+    /// <summary>Returns the age that an event has at the given uptime of this member.</summary>
     public static TimeSpan AgeAt<TIdentity>(this SharedItem<TIdentity> item, TimeSpan uptime) =>
         TimeSpan.FromMilliseconds(item.Age?.At((long)uptime.TotalMilliseconds) ?? 0);
 

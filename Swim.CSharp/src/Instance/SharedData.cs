@@ -2,13 +2,16 @@ using Swim.Core;
 
 namespace Swim;
 
-/// <summary>The states, events and queued custom broadcasts that one member had at one moment, for the handovers of its host.</summary>
+/// <summary>
+/// A snapshot of a member's states, events and queued custom broadcasts, from which its host hands data over to other members. An event is fresh while
+/// members still sync it. A notice is an item without its content.
+/// </summary>
 internal sealed class SharedData<TIdentity>(State<TIdentity> state, IIdentityOperations<TIdentity> identities)
 {
-    /// <summary>The sum of the states and the fresh events (R16.1).</summary>
+    /// <summary>The checksum of the states and the fresh events (R16.1).</summary>
     public ulong Digest => Table.Digest.Total;
 
-    /// <summary>The states with their removals, and the fresh events whose contents are here.</summary>
+    /// <summary>The states, including removed keys, and the fresh events whose content this member has.</summary>
     public IEnumerable<SharedItem<TIdentity>> Items =>
         Enumerable
             .Range(0, Table.Count)
@@ -30,7 +33,7 @@ internal sealed class SharedData<TIdentity>(State<TIdentity> state, IIdentityOpe
 
     private ItemTable<TIdentity> Table => state.Shared.Items;
 
-    /// <summary>The sums of so many equal ranges, which is a power of two up to 256.</summary>
+    /// <summary>Returns one checksum for each of the given number of equal hash ranges. That number is a power of two up to 256.</summary>
     public ulong[] Checksums(int ranges) => DigestModule.sums(ranges, Table.Digest);
 
     public int RangeOf(SharedItem<TIdentity> item, int ranges) =>
@@ -51,7 +54,7 @@ internal sealed class SharedData<TIdentity>(State<TIdentity> state, IIdentityOpe
         (Lacks(item) || LacksContent(item))
         && !ItemTable.hasRoom(identities, state.Room, RoomClaim.Granted, item, Table);
 
-    /// <summary>The item about the same thing as this one; null if there is none.</summary>
+    /// <summary>Returns the member's own copy of an item, in whichever version the member has; null if it has none.</summary>
     public SharedItem<TIdentity>? Find(SharedItem<TIdentity> item)
     {
         if (item.Kind != SharedItemKind.Metadata)
@@ -62,7 +65,7 @@ internal sealed class SharedData<TIdentity>(State<TIdentity> state, IIdentityOpe
         return MetadataOf(item.Owner);
     }
 
-    /// <summary>What the member at this address says of itself; null if that is unknown.</summary>
+    /// <summary>Returns the metadata of the member at this address; null if the metadata is unknown.</summary>
     public SharedItem<TIdentity>? MetadataOf(TIdentity owner)
     {
         if (identities.SameIdentity(owner, state.Identity))

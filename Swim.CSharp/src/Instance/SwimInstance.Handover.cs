@@ -26,7 +26,7 @@ public sealed partial class SwimInstance<TIdentity>
 
     internal bool AcceptsBroadcasts(TIdentity receiver) => _driver.Rules.AcceptsBroadcasts.Invoke(receiver);
 
-    /// <summary>Encodes and sends a packet of the host, without a step.</summary>
+    /// <summary>Encodes and sends a packet that the host has built, without a step of the core.</summary>
     internal void Send(in Packet<TIdentity> packet, ISwimRuntime<TIdentity> runtime)
     {
         using var _ = Enter();
@@ -38,7 +38,7 @@ public sealed partial class SwimInstance<TIdentity>
     }
 
     /// <summary>Sets a key with at least this version, also after the leave.</summary>
-    /// <param name="isPastLimit">R17.10: whether the write may use more room than the application has.</param>
+    /// <param name="isPastLimit">R17.10: whether the write may exceed the size limit that applies to the application's writes.</param>
     internal void SetStateAt(
         ulong time,
         string key,
@@ -68,7 +68,7 @@ public sealed partial class SwimInstance<TIdentity>
             runtime
         );
 
-    /// <summary>Takes an item of a handover. A state or an event is passed on if it is new.</summary>
+    /// <summary>Stores an item that arrived in a handover. A state or an event is passed on if it is new.</summary>
     internal void Adopt(SharedItem<TIdentity> item, ISwimRuntime<TIdentity> runtime) =>
         Change(
             item.Kind switch

@@ -5,10 +5,10 @@ namespace Swim;
 /// <content>Keeps members that the host does not allow away from the core.</content>
 public sealed partial class SwimInstance<TIdentity>
 {
-    /// <summary>Null admits all members.</summary>
+    /// <summary>Decides which members a received packet may name. Null allows all members.</summary>
     internal IPacketScreen<TIdentity>? Screen { get; set; }
 
-    /// <summary>Drops the records that are not admitted. Returns false if the whole packet is refused.</summary>
+    /// <summary>Drops the records that the screen does not allow. Returns false if the screen refuses the whole packet.</summary>
     private static bool TryScreen(IPacketScreen<TIdentity> screen, ref Packet<TIdentity> packet)
     {
         var header = packet.Header;
