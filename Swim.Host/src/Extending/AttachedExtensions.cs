@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Swim.Host;
 
-/// <summary>The drivers of one member, in the order in which they were attached. Any thread may use it, and none waits for their locks to tell them.</summary>
+/// <summary>
+/// The drivers of one member's extensions, in the order of attachment. Any thread may use the list, and notifying a driver never waits for its lock.
+/// </summary>
 internal sealed class AttachedExtensions
 {
     private ImmutableList<IExtensionDriver> _drivers = [];

@@ -3,8 +3,9 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host;
 
 /// <summary>
-/// What the production checks of one member have found. The findings from before its start are logged together, and later ones as they
-/// come. Each that is not acknowledged is also a hint, unless it is only advice. Any thread may use it.
+/// Collects the findings of a member's production checks, which look for mistakes in its set-up. Findings from before the member's start are logged together,
+/// and later findings as they come. A finding also becomes a hint, unless it is only advice or the setting AcknowledgedChecks lists its check. Any thread may
+/// use the board.
 /// </summary>
 /// <param name="setHint">Gives the hint of a check by its id, or withdraws it if the text is null.</param>
 internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint)
@@ -12,7 +13,7 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
     private readonly Lock _lock = new();
     private readonly OrderedDictionary<string, (string Text, Action? Log, bool IsAdvice)> _findings = [];
 
-    // It is null until the member starts.
+    // The ids of the checks whose findings are deliberate; null until the member starts.
     private IReadOnlyCollection<string>? _acknowledged;
 
     /// <summary>Whether the member may be meant for one machine: its environment is Development, or it has none, or a test host runs it.</summary>
@@ -30,9 +31,9 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
         ];
     }
 
-    /// <summary>Reports what a check has found, or withdraws that if the text is null.</summary>
-    /// <param name="text">Names the mistake and its cure.</param>
-    /// <param name="log">Writes the finding, if a release has given it a log entry of its own.</param>
+    /// <summary>Reports the finding of a check, or withdraws the finding if the text is null.</summary>
+    /// <param name="text">Describes the mistake and how to fix it.</param>
+    /// <param name="log">Logs the finding, for a check that has its own log entry; null for the general entry.</param>
     public void Set(ProductionCheck check, string? text, Action? log = null)
     {
         using var scope = _lock.EnterScope();
@@ -81,7 +82,7 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
         }
     }
 
-    /// <summary>Gives a hint for each finding. A member takes hints only once it has started.</summary>
+    /// <summary>Gives a hint for each finding that is neither advice nor acknowledged. A member accepts hints only once it has started.</summary>
     public void GiveHints()
     {
         using var scope = _lock.EnterScope();

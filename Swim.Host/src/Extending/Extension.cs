@@ -3,14 +3,14 @@ namespace Swim.Host;
 /// <summary>Why an extension is asked to finish its work.</summary>
 internal enum Ending
 {
-    /// <summary>The member is about to leave, or has left and is about to say farewell on its channels.</summary>
+    /// <summary>The member is about to leave, or has left and is about to close its message channels with a farewell.</summary>
     Stop,
 
     /// <summary>The process exits while the member runs. No farewell follows, so a message is safe only once its receiver has answered.</summary>
     Exit,
 }
 
-/// <summary>What a driver gives its extension. The properties hold while the driver's lock is held, and the methods work on any thread.</summary>
+/// <summary>What a driver offers its extension. The properties are valid only under the driver's lock, and the methods work on any thread.</summary>
 internal interface IExtensionEffects
 {
     IMemberContext Member { get; }
@@ -21,7 +21,7 @@ internal interface IExtensionEffects
     /// <summary>The ticks for which the machine may have slept: the sum of the forward jumps of the time of day, of a second or more each.</summary>
     long Slept { get; }
 
-    /// <summary>The ticks at which the last such jump was noticed. No earlier time can be compared with the time of day.</summary>
+    /// <summary>The ticks at which the time of day last jumped forward. Earlier ticks cannot be compared with the time of day.</summary>
     long WokeAt { get; }
 
     /// <summary>The view of the member, which stays the same while the lock is held. It is at least as new as any change that the extension has been told of.</summary>
@@ -40,8 +40,8 @@ internal interface IExtensionEffects
     void Defer(Action work);
 
     /// <summary>
-    /// Uses files without the lock and without the thread pool, for work that other members wait for. The work must not throw, nor run code
-    /// of the application. Its end comes in a callback.
+    /// Runs file operations that other members wait for, outside the lock and the thread pool, and then posts <paramref name="ended"/> as a callback. The
+    /// work must not throw, nor run code of the application.
     /// </summary>
     void UseFiles(Action work, Action ended);
 
@@ -56,16 +56,20 @@ internal interface IExtensionEffects
 /// </summary>
 internal abstract class Extension(IExtensionEffects effects)
 {
-    /// <summary>When it wants <see cref="Tick"/> to be called, in the ticks of <see cref="Now"/>. The driver clears it before that call.</summary>
+    /// <summary>The ticks of <see cref="Now"/> at which <see cref="Tick"/> is to be called. The driver resets the value before that call.</summary>
     public long DueAt { get; set; } = MemberClock.Never;
 
-    /// <summary>Whether the member should wait for it. The driver reads this whenever it releases the lock after <see cref="Finish"/>.</summary>
+    /// <summary>
+    /// Whether a stopping member should wait for the extension. The driver reads this whenever it releases the lock after <see cref="Finish"/>.
+    /// </summary>
     public virtual bool HasUnfinishedWork => false;
 
-    /// <summary>How long the member waits for that work; null for its <c>LeaveTimeout</c>. After one such wait in vain, it waits no more.</summary>
+    /// <summary>
+    /// How long the member waits for unfinished work; null for the member's <c>LeaveTimeout</c>. After one timeout, the member does not wait again.
+    /// </summary>
     public virtual TimeSpan? FinishTime => null;
 
-    /// <summary>What the health check calls it when it has failed; null for the name of its topic or its class.</summary>
+    /// <summary>The name under which the health check reports a failure of the extension; null for the name of its topic or its class.</summary>
     public virtual string? PartName => null;
 
     protected IExtensionEffects Effects => effects;
@@ -82,37 +86,39 @@ internal abstract class Extension(IExtensionEffects effects)
     protected ITopic Topic => effects.Topic;
 
     /// <summary>
-    /// The view has changed, the topic has become ready, or one of its receivers has returned. The first call comes when the member has started,
-    /// and names all members.
+    /// Is called when the view has changed, the topic has become ready, or a receiver of the topic is back after being down. The first call comes when the
+    /// member has started, and names all members.
     /// </summary>
-    /// <param name="members">The processes whose record or metadata has changed since the last call. This one can be among them.</param>
+    /// <param name="members">The processes whose record or metadata has changed since the last call. The local member can be among them.</param>
     public virtual void Changed(IReadOnlyCollection<NodeIdentity> members) { }
 
-    /// <summary>A message, a call or a mark of its topic. None comes before the first <see cref="Changed"/>.</summary>
+    /// <summary>Handles a message, a call or a mark of the extension's topic. Nothing arrives before the first <see cref="Changed"/>.</summary>
     public virtual void Received(SwimMessage message) { }
 
-    /// <summary>An event with the name of its topic, or the sign that events were missed, if it has asked for these.</summary>
+    /// <summary>Handles a gossiped event with the topic's name, or a report of missed events. It needs <see cref="TopicUse.ReceivesEvents"/>.</summary>
     public virtual void Received(ClusterEvent received) { }
 
     public virtual void Tick() { }
 
     /// <summary>
-    /// The member is about to end, however its host does. This comes before the member leaves, and again afterwards, because the last
-    /// requests of the host may have made new work.
+    /// Asks the extension to finish its work, because the member is about to end. The call comes before the member leaves, and again afterwards, because the
+    /// last requests of the host may have made new work.
     /// </summary>
     public virtual void Finish(Ending ending) { }
 
-    /// <summary>The member waits no longer for the unfinished work.</summary>
+    /// <summary>Is called when the member gives up waiting for the unfinished work.</summary>
     public virtual void RanOutOfTime() { }
 
     /// <summary>
-    /// The member stops, or will never start, so the extension reports what is lost. No tick and no change follow, but messages that are under
-    /// way and the ends of its calls and background operations still arrive.
+    /// Is called when the member stops or will never start, so that the extension can report what is lost. No tick and no change follow, but messages that
+    /// are under way and the results of calls and background operations still arrive.
     /// </summary>
     public virtual void Stop() { }
 
-    /// <summary>A callback has thrown, so the state may be half changed. The driver has ended the subscription, and <see cref="Stop"/> follows.</summary>
-    /// <returns>Whether the extension has reported this. Otherwise the driver logs it.</returns>
+    /// <summary>
+    /// Is called after a callback has thrown, so the state may be half changed. The driver has ended the subscription, and <see cref="Stop"/> follows.
+    /// </summary>
+    /// <returns>Whether the extension has reported the exception. Otherwise the driver logs it.</returns>
     public virtual bool Failed(Exception exception) => false;
 
     /// <summary>Asks for a tick after this time, unless an earlier one is due.</summary>
@@ -122,7 +128,9 @@ internal abstract class Extension(IExtensionEffects effects)
 /// <summary>Converts operations that take time into callbacks, which run later under the extension's lock. Any thread may call these.</summary>
 internal static class ExtensionEffects
 {
-    /// <summary>Calls back when a task has ended, with its exception or with null. Most tasks end on the thread pool, and are late if that is.</summary>
+    /// <summary>
+    /// Calls back when a task has ended, with its exception or with null. Most tasks end on the thread pool, so a starved pool delays the callback.
+    /// </summary>
     public static void When(this IExtensionEffects effects, Task task, Action<Exception?> ended) =>
         _ = task.ContinueWith(
             _ => effects.Post(() => ended(FailureOf(task))),
@@ -139,7 +147,7 @@ internal static class ExtensionEffects
         async Task RunAsync() => await operation().ConfigureAwait(false);
     }
 
-    /// <summary>Calls the same extension at another member. A timeout of null stands for that of the options.</summary>
+    /// <summary>Calls the same extension at another member. A null timeout means the call timeout of the messaging options.</summary>
     public static void Call(
         this IExtensionEffects effects,
         NodeIdentity to,
@@ -148,7 +156,7 @@ internal static class ExtensionEffects
         Action<CallEnd> ended
     ) => effects.Topic.Transmit(new(RecordKind.Call, to, payload) { Timeout = timeout }, effects.Post, ended);
 
-    /// <summary>Sends a message to one member, and calls back only if it is not accepted.</summary>
+    /// <summary>Sends a message to one member, and calls back only if the send fails.</summary>
     public static void Send(
         this IExtensionEffects effects,
         NodeIdentity to,
@@ -156,7 +164,7 @@ internal static class ExtensionEffects
         Action<Exception>? failed = null
     ) => effects.Transmit(new(RecordKind.Sent, to, payload), failed);
 
-    /// <summary>Sends a message to all subscribers, and calls back only if it is not accepted.</summary>
+    /// <summary>Sends a message to all subscribers, and calls back only if the send fails.</summary>
     public static void Publish(
         this IExtensionEffects effects,
         ReadOnlyMemory<byte> payload,
@@ -180,7 +188,7 @@ internal static class ExtensionEffects
         }
     }
 
-    /// <summary>It is the exception that an await would throw, which for a cancelled task is the one that has cancelled it.</summary>
+    /// <summary>Returns the exception that awaiting a finished task would throw, also for a cancelled task; null if the task has succeeded.</summary>
     private static Exception? FailureOf(Task ended)
     {
         try

@@ -7,7 +7,7 @@ namespace Swim.Host;
 internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, IDisposable
     where T : Extension
 {
-    // After so many callbacks the worker lets the timers and the other work of its queue run.
+    // The most callbacks that the worker runs before it lets the timers and the other work of its queue run.
     private const int MaxCallbacksInRow = 16;
 
     private const long MinSleep = TimeSpan.TicksPerSecond;
@@ -43,7 +43,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         _timer = new DriverTimer(setup.Clock, setup.Queue, Ring);
         Now = _timer.Now;
 
-        // No other thread can hold a new lock, so one extension may attach another.
+        // The lock order needs no check, because no other thread can hold a new lock. So one extension may attach another.
         _lock.Enter();
         using var scope = BeginScope();
         _topic = setup.Topic is { } topic ? setup.Subscribe(topic, Wake) : null;
@@ -61,7 +61,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         setup.Failures.Remove(PartName);
     }
 
-    /// <summary>The extension, for the few members of it that say that any thread may use them without the lock.</summary>
+    /// <summary>The extension without the lock. Use it only for the properties and methods whose comments allow any thread.</summary>
     public T Shared => _extension;
 
     public IMemberContext Member => _setup.Member;
@@ -80,7 +80,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     private string PartName => _extension.PartName ?? Name;
 
-    // Several ends of a host can wait at once, and none waits any longer when the time of one is up.
+    // Several callers of FinishAsync can wait at once. When one of them times out, the wait ends for all.
     private bool IsWaitOver => _isStopped || _isOverdue || !_extension.HasUnfinishedWork;
 
     /// <summary>Reads the clock of <see cref="Now"/> without the lock.</summary>
@@ -224,7 +224,9 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         }
     }
 
-    /// <summary>It ends only if it has not been woken since it last found nothing to do, so no wake-up is lost and no second worker begins.</summary>
+    /// <summary>
+    /// Runs callbacks until none waits. The worker ends only if no wake-up came since its last check, so none is lost and no second worker begins.
+    /// </summary>
     private void Work()
     {
         for (var callbacks = 0; callbacks < MaxCallbacksInRow; callbacks++)
@@ -240,7 +242,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         _setup.Queue.Post(_work);
     }
 
-    /// <summary>Returns false if nothing was waiting.</summary>
+    /// <summary>Runs one waiting callback, or delivers one message. Returns false if nothing was waiting.</summary>
     private bool RunNextCallback()
     {
         using var scope = EnterWithPriority();
@@ -322,7 +324,9 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         }
     }
 
-    /// <summary>An exception on a thread of the member would end the process. It can come from the application, for example from a listener of a metric.</summary>
+    /// <summary>
+    /// Stops the extension after an exception, which would otherwise end the process. The application can cause one, as in a metric's listener.
+    /// </summary>
     private void Fail(Exception exception)
     {
         // Callbacks still arrive after the stop, and each may throw again.
@@ -377,7 +381,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         _view = null;
     }
 
-    /// <summary>The time in which one thread may call the extension.</summary>
+    /// <summary>Holds the driver's lock until it is disposed. Meanwhile its thread may call the extension.</summary>
     public readonly ref struct LockScope(ExtensionDriver<T> driver)
     {
         public T Extension => driver._extension;

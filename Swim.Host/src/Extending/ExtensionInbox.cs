@@ -17,7 +17,7 @@ internal sealed class ExtensionInbox
         _callbacks.Enqueue(callback);
     }
 
-    /// <summary>The changes of a burst become one.</summary>
+    /// <summary>Adds changed members. All changes that are waiting reach the extension in one call.</summary>
     public void Add(IEnumerable<NodeIdentity> changed)
     {
         using var scope = _lock.EnterScope();
@@ -25,7 +25,7 @@ internal sealed class ExtensionInbox
         _changed.UnionWith(changed);
     }
 
-    /// <summary>If too many events wait, the oldest is dropped, and the next one says so.</summary>
+    /// <summary>Queues an event. If too many events wait, the oldest is dropped, and the next delivered event carries the number of missed events.</summary>
     public void Add(ClusterEvent published)
     {
         using var scope = _lock.EnterScope();
@@ -38,7 +38,9 @@ internal sealed class ExtensionInbox
         }
     }
 
-    /// <summary>Returns the next thing to do, or null. Changes come first, so that the rest meets an extension that knows the members.</summary>
+    /// <summary>
+    /// Returns the next callback, or null. Changes of members come first, so that the extension knows the members when it handles anything else.
+    /// </summary>
     public Action? Dequeue(Extension extension, Action<IReadOnlyCollection<NodeIdentity>> tell)
     {
         using var scope = _lock.EnterScope();

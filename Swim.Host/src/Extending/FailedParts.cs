@@ -11,9 +11,9 @@ internal sealed class FailedParts
     public KeyValuePair<string, Exception>[] All =>
         [.. _failures.ToArray().OrderBy(failure => failure.Key, StringComparer.Ordinal)];
 
-    /// <summary>Notes the end of a part. Its first exception is kept, because later ones usually follow from that.</summary>
+    /// <summary>Records that a part has failed. Its first exception is kept, because later exceptions usually follow from the first.</summary>
     public void Add(string part, Exception exception) => _failures.TryAdd(part, exception);
 
-    /// <summary>Forgets the end of a part that has begun again, as a job does when the application calls it again.</summary>
+    /// <summary>Forgets the failure of a part that has restarted, as a job does when the application calls it again.</summary>
     public void Remove(string part) => _failures.TryRemove(part, out _);
 }

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Host;
 
 /// <summary>
-/// The time in which a host starts its services. Its web server is one of them, so requests arrive a moment before the member
-/// runs. A few can wait for it. What the start itself calls cannot, as the start may be waiting for that call.
+/// Tracks the phase in which a host starts its services. The web server is one of those services, so requests can arrive shortly before the member runs. A
+/// few such requests may wait for the member. Code that the host's start itself calls must not wait, because the start may be waiting for that code.
 /// </summary>
 /// <param name="logger">Returns the log of the member.</param>
 internal sealed class HostStart(Func<ILogger> logger)
 {
-    // Each blocks a thread of the pool, which the start needs too.
+    // The most callers that may wait for the member at once. Each blocks a thread of the pool, which the start needs too.
     private const int MaxWaiting = 4;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
@@ -26,20 +26,22 @@ internal sealed class HostStart(Func<ILogger> logger)
     /// <summary>Whether the host has begun to start its services, so that the member will follow.</summary>
     public bool HasBegun => _hasBegun;
 
-    /// <summary>Called where the host collects its services: all that it starts inherits the mark, and no request does.</summary>
+    /// <summary>
+    /// Flags the caller's async flow as part of the start. Everything that the host starts from this flow inherits the flag, and no request does.
+    /// </summary>
     public void IncludeCaller() => _isPartOfIt.Value = true;
 
     public void Begin() => _hasBegun = true;
 
-    /// <summary>The member has started, or never will.</summary>
+    /// <summary>Ends the phase, because the member has started or never will.</summary>
     public void End() => _isOver = true;
 
     /// <summary>
-    /// Every wait of the application that needs the member passes through here. If the start of the host awaits it, neither ever ends. That
-    /// cannot be told from a background task beside a slow start, so the wait continues and one warning says why.
+    /// Returns the given task, and logs one warning if the task waits too long for the member's start. If the host's start awaits such a task, neither ever
+    /// ends. That deadlock cannot be told from a background task during a slow start, so the wait continues.
     /// </summary>
     /// <param name="waiting">The task that the application gets.</param>
-    /// <param name="call">The name of the method that it has called.</param>
+    /// <param name="call">The name of the method that the application has called.</param>
     public T Explain<T>(T waiting, string call)
         where T : Task
     {
@@ -51,7 +53,9 @@ internal sealed class HostStart(Func<ILogger> logger)
         return waiting;
     }
 
-    /// <summary>Whether the member runs, after a wait if the caller can afford one. It blocks, as properties are to be read.</summary>
+    /// <summary>
+    /// Returns whether the member has started, after waiting for it if the caller may wait. The wait blocks, because the callers read properties.
+    /// </summary>
     public bool WaitFor(Task member)
     {
         if (!member.IsCompleted && _hasBegun && !_isPartOfIt.Value)

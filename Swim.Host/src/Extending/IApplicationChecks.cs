@@ -2,7 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.Host;
 
-/// <summary>Production checks that look for a call that the application has forgotten, so that no call of the application can register them.</summary>
+/// <summary>
+/// Production checks that look for a call that the application has forgotten. The host finds these checks itself, because a forgotten call registers nothing.
+/// </summary>
 internal interface IApplicationChecks
 {
     /// <summary>Is called when the host begins to start, before the member does.</summary>
@@ -14,5 +16,5 @@ internal interface IApplicationChecks
     );
 }
 
-/// <summary>A call puts this into the container to satisfy a check that cannot refer to the call's package.</summary>
+/// <summary>Records in the container that the call which a check looks for was made. It serves checks that cannot refer to the call's package.</summary>
 internal sealed record SatisfiedCheck(ProductionCheck Check);

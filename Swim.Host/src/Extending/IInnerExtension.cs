@@ -1,4 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>Marks an extension that other extensions call while they hold their own locks. It must never take one of those, and posts to them instead.</summary>
+/// <summary>
+/// Identifies an extension that other extensions call under their own locks. It must never take their locks, and posts to those extensions instead.
+/// </summary>
 internal interface IInnerExtension;

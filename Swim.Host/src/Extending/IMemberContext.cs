@@ -6,12 +6,12 @@ namespace Swim.Host;
 internal delegate void TagEditor(Dictionary<string, string> tags);
 
 /// <summary>
-/// The extension API: all that an extension may use of its member. It exists before the member starts and after it has stopped, and any thread may
-/// use it. A request that needs the member fails while that does not run.
+/// The extension API: all that an extension may use of its member. The context exists before the member starts and after the member has stopped, and any
+/// thread may use it. A request that needs the member fails while the member is not running.
 /// </summary>
 internal interface IMemberContext
 {
-    /// <summary>What is known now.</summary>
+    /// <summary>What the member knows now about itself and the cluster.</summary>
     MemberView View { get; }
 
     /// <summary>
@@ -20,7 +20,7 @@ internal interface IMemberContext
     /// </summary>
     Task Started { get; }
 
-    /// <summary>The timestamp of that start, by <see cref="Clock"/>.</summary>
+    /// <summary>The timestamp of the member's start, by <see cref="Clock"/>.</summary>
     long StartedAt { get; }
 
     /// <summary>The options of the member; null until it has started, and for a cluster that the application has implemented.</summary>
@@ -37,7 +37,7 @@ internal interface IMemberContext
 
     HostStart HostStart { get; }
 
-    /// <summary>Takes the warnings about this member's set-up.</summary>
+    /// <summary>Collects the warnings about this member's set-up.</summary>
     CheckBoard Checks { get; }
 
     /// <summary>Whether this is a test host, which must use no file of production.</summary>
@@ -46,12 +46,12 @@ internal interface IMemberContext
     /// <summary>Null unless this is a test host.</summary>
     ITestHost? TestHost { get; }
 
-    /// <summary>When the last probe began that another member has answered; null if none of the recent ones was.</summary>
+    /// <summary>The start time of the last probe that another member has answered; null if no recent probe was answered.</summary>
     DateTimeOffset? LastAnsweredProbe { get; }
 
     PeerState StateOf(NodeIdentity process);
 
-    /// <summary>Has the port of a silent member checked. If it is closed, <see cref="MemberView.Silences"/> says so later.</summary>
+    /// <summary>Starts a check of a silent member's port. If the port is closed, <see cref="MemberView.Silences"/> says so later.</summary>
     void CheckPortOf(NodeIdentity process);
 
     /// <summary>Wraps a logger, so that it adds the names of members, escapes control codes, and never makes a caller wait.</summary>
@@ -66,10 +66,10 @@ internal interface IMemberContext
 
     /// <summary>Makes an extension, and drives it until the member stops or the driver is disposed.</summary>
     /// <param name="create">Makes the extension. It runs under the driver's lock.</param>
-    /// <param name="topic">The name that it subscribes to; null if it exchanges no messages.</param>
-    /// <param name="clock">Its clock; null for that of the member.</param>
-    /// <exception cref="SwimMessageException">The member's offer has no room for the name.</exception>
-    /// <exception cref="ObjectDisposedException">It has a topic, and the member has stopped.</exception>
+    /// <param name="topic">The topic that the extension subscribes to; null if the extension exchanges no messages.</param>
+    /// <param name="clock">The clock of the extension; null for the member's clock.</param>
+    /// <exception cref="SwimMessageException">The member's offer, which lists its topics, has no room for the topic's name.</exception>
+    /// <exception cref="ObjectDisposedException">The extension has a topic, and the member has stopped.</exception>
     ExtensionDriver<T> Attach<T>(
         Func<IExtensionEffects, T> create,
         TopicUse? topic = null,
@@ -77,7 +77,7 @@ internal interface IMemberContext
     )
         where T : Extension;
 
-    /// <summary>R20.16: has the health check fail if this task, which is to run as long as the member, ends with an exception.</summary>
+    /// <summary>R20.16: makes the health check fail if this task, which is to run as long as the member, ends with an exception.</summary>
     void Watch(string part, Task running);
 
     /// <summary>Runs and watches a task that calls the application's code. It does not get the execution context of the member's starter.</summary>
@@ -98,7 +98,7 @@ internal interface IMemberContext
     /// <summary>Gives a hint, or withdraws it if the text is null. It does nothing before the start.</summary>
     void SetHint(SwimHintKind kind, string subject, string? text);
 
-    /// <summary>Sets a state, whose key may be a reserved one. No other write comes between the check of the present value and this one.</summary>
+    /// <summary>Sets a state, whose key may be reserved. The check of the present value and the write are atomic at this member.</summary>
     /// <param name="mayReplace">Says whether the present value may be replaced; null if any may.</param>
     Task SetStateAsync(
         string key,
@@ -109,7 +109,7 @@ internal interface IMemberContext
     /// <summary>Publishes an event by gossip.</summary>
     Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload);
 
-    /// <summary>Replaces the editor of a service's tags, and publishes the tags as it leaves them.</summary>
+    /// <summary>Replaces the editor of a service's tags, and publishes the edited tags.</summary>
     Task EditTagsAsync(TagEditor editor);
 
     /// <summary>Asks all members, also later ones, to publish their <see cref="MemberTraits"/>. Those of the first release do not.</summary>

@@ -1,16 +1,19 @@
 namespace Swim.Host;
 
 /// <summary>The name under which an extension exchanges messages with its instances at other members.</summary>
-/// <param name="Name">The name. A new one begins with <c>swim:</c>.</param>
+/// <param name="Name">The name of the topic. The topics of new features begin with <c>swim:</c>.</param>
 internal sealed record TopicUse(string Name)
 {
     /// <summary>Whether the extension publishes, so that its subscribers wait for its confirmations (R20.7).</summary>
     public bool Publishes { get; init; }
 
-    /// <summary>Whether it also works with members that get no direct messages, so that its name may yield to the tags (R20.1).</summary>
+    /// <summary>
+    /// Whether the extension also works with members that get no direct messages. Its name may then be left out of the metadata if the tags need the room
+    /// (R20.1).
+    /// </summary>
     public bool HasFallback { get; init; }
 
-    /// <summary>Whether it also receives the gossiped events of this name.</summary>
+    /// <summary>Whether the extension also receives the gossiped events of this name.</summary>
     public bool ReceivesEvents { get; init; }
 }
 
@@ -32,12 +35,14 @@ internal interface ITopic
     /// <summary>The other processes to which a message of this name can go now.</summary>
     IReadOnlyList<NodeIdentity> Receivers { get; }
 
-    /// <summary>Has each publisher whose last confirmation is older than that confirm its messages now, and not with the next heartbeat.</summary>
+    /// <summary>
+    /// Asks each publisher whose last confirmation is older than the given time to confirm its messages now, instead of with the next heartbeat.
+    /// </summary>
     void RequestConfirmation(TimeSpan olderThan);
 
     /// <summary>
-    /// R20.1: adds to the offer what older members need to know, in place of what an earlier call has added. The aliases use only the room that
-    /// all other names and the tags leave, the first ones first. Calls to them arrive as calls of this topic.
+    /// R20.1: advertises a capability and aliases, which are further names by which older members call this topic. A later call replaces what an earlier call
+    /// has added. The aliases get only the room in the member's offer that all other names and the tags leave, in the given order.
     /// </summary>
     /// <exception cref="SwimMessageException">It is the first call, and the offer has no room for the capability.</exception>
     void AdvertiseAliases(string capability, string[] aliases);
@@ -50,7 +55,7 @@ internal interface ITopic
 
     ValueTask SendAsync(NodeIdentity to, ReadOnlyMemory<byte> payload);
 
-    /// <summary>A timeout of null stands for that of the options.</summary>
+    /// <summary>Calls the extension at another member. A null timeout means the call timeout of the messaging options.</summary>
     Task<ReadOnlyMemory<byte>> CallAsync(
         NodeIdentity to,
         ReadOnlyMemory<byte> payload,
@@ -65,23 +70,26 @@ internal interface ITopicReader : ITopic, IDisposable
     /// <summary>How often a process that was down has become one of the <see cref="ITopic.Receivers"/> again.</summary>
     int Returns { get; }
 
-    /// <summary>Returns null if no message waits. The driver is then woken by the next one, by a return, and when the topic becomes ready.</summary>
+    /// <summary>
+    /// Returns the next message, or null. After null, the driver is woken by a new message, by a change of <see cref="Returns"/>, or when the topic becomes
+    /// ready.
+    /// </summary>
     SwimMessage? Read();
 }
 
 /// <summary>A send, a publish or a call of an extension.</summary>
-/// <param name="Kind">Which of the three it is.</param>
-/// <param name="To">Its receiver, unless it is a publish.</param>
+/// <param name="Kind">Whether the message is a send, a publish or a call.</param>
+/// <param name="To">The receiver, unless the message is a publish.</param>
 internal readonly record struct TopicMessage(RecordKind Kind, MessageTarget To, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>Its name, if that is an alias of an older member; null for that of the topic.</summary>
+    /// <summary>The alias under which an older member receives the message; null for the topic's name.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Null for that of the options.</summary>
+    /// <summary>The timeout of the message; null for the timeout of the messaging options.</summary>
     public TimeSpan? Timeout { get; init; }
 }
 
 /// <summary>How a call to another member has ended.</summary>
 /// <param name="Reply">The reply, or null if there is none.</param>
-/// <param name="Failure">Why there is none.</param>
+/// <param name="Failure">The exception that explains a missing reply.</param>
 internal readonly record struct CallEnd(ReadOnlyMemory<byte>? Reply, Exception? Failure);

@@ -5,26 +5,26 @@ namespace Swim.Host;
 /// <summary>What an extension knows of its member's <see cref="Life"/>.</summary>
 internal enum MemberPhase
 {
-    /// <summary>The member of a service starts after all other services of the host.</summary>
+    /// <summary>The member has not started. In a service, it starts after all other services of the host.</summary>
     NotStarted,
 
-    /// <summary>It tries its seeds, and does not know yet whether there is a cluster.</summary>
+    /// <summary>The member tries its seeds, and does not know yet whether there is a cluster.</summary>
     Seeking,
 
-    /// <summary>It knows another member, and waits for the names, tags and states of the cluster.</summary>
+    /// <summary>The member knows another member, and waits for the names, tags and states of the cluster.</summary>
     Fetching,
 
-    /// <summary>It knows the cluster, or acts alone.</summary>
+    /// <summary>The member knows the cluster, or acts alone.</summary>
     Joined,
 
-    /// <summary>It has left or was declared Down for good. It can still exchange messages, and may join again.</summary>
+    /// <summary>The member has left or was declared Down for good. It can still exchange messages, and may join again.</summary>
     Left,
 
-    /// <summary>It has stopped, or has failed to start.</summary>
+    /// <summary>The member has stopped, or has failed to start.</summary>
     Stopped,
 }
 
-/// <summary>The signs that other members may be running out of this one's reach.</summary>
+/// <summary>The signs that other members may be running although this member cannot reach them.</summary>
 [Flags]
 internal enum Reach
 {
@@ -36,33 +36,33 @@ internal enum Reach
     /// <inheritdoc cref="Diagnosis.MayBeUnheard"/>
     MayBeUnheard = 2,
 
-    /// <summary>It has seeds, and has never reached one.</summary>
+    /// <summary>The member has seeds, and has never reached any of them.</summary>
     SeedsUnanswered = 4,
 
-    /// <summary>It hears no other member, and their machines refuse its connections.</summary>
+    /// <summary>The member hears no other member, and their machines refuse its connections.</summary>
     OthersGone = 8,
 
     /// <inheritdoc cref="SwimSnapshot{TIdentity}.IsCallingRoll"/>
     CallingRoll = 16,
 }
 
-/// <summary>All that an extension may know of its member at one moment.</summary>
+/// <summary>An immutable snapshot of all that an extension may know about its member.</summary>
 /// <param name="Phase">How far the member is in its life.</param>
-/// <param name="Snapshot">What it knows of the cluster; null unless it has started.</param>
+/// <param name="Snapshot">What the member knows of the cluster; null unless the member has started.</param>
 internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>? Snapshot)
 {
     public static readonly MemberView NotStarted = new(MemberPhase.NotStarted, null);
 
     public Reach Reach { get; init; }
 
-    /// <summary>The members that it has known as active, and that are Down without having left.</summary>
+    /// <summary>The peers that this member has known as active, and that are Down without having left.</summary>
     public IReadOnlyDictionary<NodeIdentity, MemberSilence> Silences { get; init; } =
         ImmutableDictionary<NodeIdentity, MemberSilence>.Empty;
 
     /// <summary>The processes that have left lately. The snapshot forgets a leave when another process takes the address.</summary>
     public IReadOnlySet<NodeIdentity> RecentLeaves { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
 
-    /// <summary>Whether it knows a cluster, and may still lack the metadata of its members.</summary>
+    /// <summary>Whether the member has found a cluster, but may still lack the metadata of its peers.</summary>
     public bool IsJoinIncomplete { get; init; }
 
     /// <inheritdoc cref="JoinHandover.AwaitsSync"/>
@@ -70,19 +70,21 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
-    /// <summary>Whether the others can send it direct messages: it has a TCP port, and its tags leave room for its offer.</summary>
+    /// <summary>Whether peers can send this member direct messages: it has a TCP port, and its tags leave room for its offer, which lists its topics.</summary>
     public bool HasChannels { get; init; }
 
     /// <inheritdoc cref="OwnMetadata.OfferRefusal"/>
     public OfferRefusal? OfferRefusal { get; init; }
 
-    /// <summary>Why its address can reach none of its seeds; null if it may.</summary>
+    /// <summary>Why the member's address can reach none of its seeds; null if no such reason is known.</summary>
     public string? Misconfiguration { get; init; }
 
-    /// <summary>Whether it does not know yet if there is a cluster.</summary>
+    /// <summary>Whether the member does not know yet if there is a cluster.</summary>
     public bool IsSeeking => Phase is MemberPhase.NotStarted or MemberPhase.Seeking;
 
-    /// <summary>Whether it lacks the metadata of a member while its join is incomplete. Otherwise such a member has published none, or is new.</summary>
+    /// <summary>
+    /// Whether the member is still joining and lacks the metadata of a peer. After the join, a peer without metadata has published none, or is new.
+    /// </summary>
     public bool AwaitsMetadata => IsJoinIncomplete && Snapshot!.LacksAnyMetadata();
 
     public static MemberPhase PhaseOf(Life life) =>
@@ -95,7 +97,7 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
             _ => MemberPhase.Fetching,
         };
 
-    /// <summary>Whether the others show the same, so that only their snapshots may differ.</summary>
+    /// <summary>Whether the two views are equal except for their snapshots.</summary>
     public bool HasFactsOf(MemberView other) => this with { Snapshot = other.Snapshot } == other;
 
     /// <summary>The printable name and the address of a member, for a log entry or a hint.</summary>
@@ -110,9 +112,9 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 /// <param name="Fate">What its connections and its port show (R20.11).</param>
 internal readonly record struct PeerState(Standing Standing, Fate Fate)
 {
-    /// <summary>Whether it is known to run no more code under this identity.</summary>
+    /// <summary>Whether the process is known to run no more code under this identity.</summary>
     public bool HasEnded => Standing == Standing.Replaced || Fate == Fate.Ended;
 
-    /// <summary>Whether it is known to be running, which refutes any report of its end.</summary>
+    /// <summary>Whether the process is known to be running, which refutes any report of its end.</summary>
     public bool IsHeard => Standing != Standing.Replaced && Fate == Fate.Heard;
 }

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>Keeps one object for each other instance of a feature. How long a silent instance stays is the feature's choice.</summary>
-/// <param name="create">Makes the object for an instance that is new; returns null if that is to have none.</param>
+/// <param name="create">Makes the object for a new instance, or returns null if the instance is to have no object.</param>
 /// <param name="removed">Is called for each object that has left the table.</param>
 internal sealed class PeerTable<T>(Func<NodeIdentity, T?> create, Action<T>? removed = null)
     where T : class

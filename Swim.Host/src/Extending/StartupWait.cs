@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The wait of the application until a new instance of a feature has the state of the others. It ends at a deadline at the latest.</summary>
+/// <summary>Lets the application wait until a new instance of a feature has the state of the other instances, or until a deadline.</summary>
 /// <param name="effects">The effects of the extension.</param>
 /// <param name="longest">The time from the first <see cref="Advance"/> until the deadline.</param>
 internal sealed class StartupWait(IExtensionEffects effects, TimeSpan longest)
@@ -9,10 +9,13 @@ internal sealed class StartupWait(IExtensionEffects effects, TimeSpan longest)
     private readonly TaskCompletionSource _ended = new();
     private long? _deadline;
 
-    /// <summary>Any thread may read it.</summary>
+    /// <summary>Whether the wait is over. Any thread may read it.</summary>
     public bool IsOver => _ended.Task.IsCompleted;
 
-    /// <summary>The end, for a thread that blocks on it and so needs no thread of the pool. No code may await it, because that would run under the lock.</summary>
+    /// <summary>
+    /// Completes when the wait is over, for a thread that blocks and so needs no thread of the pool. No code may await it, because the continuation would run
+    /// under the lock.
+    /// </summary>
     public Task EndToBlockOn => _ended.Task;
 
     /// <summary>Whether the member has joined and its topic lists the other instances, so that the feature knows whom to ask.</summary>

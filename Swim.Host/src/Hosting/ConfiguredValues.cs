@@ -4,8 +4,8 @@ using static Swim.Host.Bounds;
 namespace Swim.Host;
 
 /// <summary>What the container of a service adds to the options of its member.</summary>
-/// <param name="Keys">Whether it has a provider of keys.</param>
-/// <param name="Seeds">Whether it has a provider of seeds.</param>
+/// <param name="Keys">Whether the container has a provider of keys.</param>
+/// <param name="Seeds">Whether the container has a provider of seeds.</param>
 internal readonly record struct RegisteredProviders(bool Keys, bool Seeds);
 
 /// <summary>
@@ -59,7 +59,7 @@ internal sealed class ConfiguredValues
 
     public SeedAddress[] Seeds { get; }
 
-    /// <summary>Judges the values that were set aside, now that all code of the program has had its say.</summary>
+    /// <summary>Turns each value that was set aside into a warning or an error, after all code of the program has set its options.</summary>
     /// <param name="node">The options of the node, after <see cref="SwimOptions.ConfigureNode"/>.</param>
     /// <param name="providers">What the container adds.</param>
     /// <exception cref="ArgumentException">The program has not replaced such a value; the message names it.</exception>
@@ -138,7 +138,7 @@ internal sealed class ConfiguredValues
         || node.SeedProviders is { Count: > 0 }
         || node.Seeds?.Except(_configuredSeeds).Any() == true;
 
-    // An empty entry is a key that is missing, and must not leave the packets plain. The message leaves out the entry, because it may be a
+    // An empty entry is an error, because a missing key must not leave the packets unencrypted. The message leaves out the entry, because the entry may be a
     // key with a typing error.
     private List<SwimKey> ParseKeys(string text, int index) =>
         ParseEntries(

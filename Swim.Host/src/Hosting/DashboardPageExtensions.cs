@@ -20,7 +20,7 @@ public static class DashboardPageExtensions
         node.GetPages().Add(page);
     }
 
-    /// <summary>The pages of a member that has started. A service and its node have the same.</summary>
+    /// <summary>Returns the pages of a member that has started. A service and its node share the same pages.</summary>
     internal static MemberPages GetPages(this ISwimCluster cluster)
     {
         var node = cluster as SwimNode ?? (cluster as SwimService)?.Running;

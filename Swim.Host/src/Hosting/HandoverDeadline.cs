@@ -4,8 +4,8 @@ using Microsoft.Extensions.Options;
 namespace Swim.Host;
 
 /// <summary>
-/// R17.8: ends a handover that still advances before the host's own time is up. An orchestrator often kills the process at that very time, so
-/// the loss would not be logged, and the application's services would not be disposed.
+/// R17.8: ends the handover of a stopping member's data shortly before the host's shutdown timeout, even if the handover still makes progress. An
+/// orchestrator often kills the process exactly at that timeout. The loss would then not be logged, and the application's services would not be disposed.
 /// </summary>
 internal sealed class HandoverDeadline(TimeProvider clock, TimeSpan shutdownTimeout)
 {
@@ -13,7 +13,7 @@ internal sealed class HandoverDeadline(TimeProvider clock, TimeSpan shutdownTime
 
     private readonly long _stopBeganAt = clock.GetTimestamp();
 
-    /// <summary>Begins with the stop of a host. Returns null if that host has no limit, or is not Microsoft's.</summary>
+    /// <summary>Starts the deadline when a host begins to stop. Returns null if the host has no shutdown timeout, or is not Microsoft's.</summary>
     public static HandoverDeadline? Begin(IServiceProvider services, TimeProvider clock) =>
         ReadShutdownTimeout(services) is { Ticks: > 0 } timeout ? new(clock, timeout) : null;
 
@@ -25,7 +25,9 @@ internal sealed class HandoverDeadline(TimeProvider clock, TimeSpan shutdownTime
         return new(TimeSpan.FromTicks(Math.Max(left, 0)), clock);
     }
 
-    /// <summary>The options are found by name, because a reference to their package would raise the version that each application needs.</summary>
+    /// <summary>
+    /// Reads the host's shutdown timeout by reflection, because a reference to its package would raise the version that each application needs.
+    /// </summary>
     [UnconditionalSuppressMessage(
         "AOT",
         "IL3050",

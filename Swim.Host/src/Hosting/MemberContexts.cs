@@ -12,11 +12,11 @@ internal static class MemberContexts
 {
     private static readonly ConditionalWeakTable<ISwimCluster, Lazy<MemberContext>> OfForeign = [];
 
-    /// <summary>Has an extension attached when the host begins to start, before the member does.</summary>
+    /// <summary>Registers an extension, which is attached when the host begins to start, before the member does.</summary>
     public static void AddExtension(this ISwimBuilder builder, ExtensionStarter attach) =>
         builder.Services.AddExtension(builder.Name, attach);
 
-    /// <summary>The same for a feature that is added through another library's builder, before or after its member.</summary>
+    /// <summary>Registers an extension for a feature that is added through another library's builder, before or after its member is added.</summary>
     public static void AddExtension(
         this IServiceCollection services,
         string cluster,
@@ -53,7 +53,7 @@ internal static class MemberContexts
     public static ILogger CreateLogger(this ISwimCluster cluster, ILogger logger) =>
         cluster.FindContext()?.CreateLogger(logger) ?? new QueuedLog(logger);
 
-    /// <summary>Waits until the member of a service has started. A feature does this first, because its own wait is no reason for a warning.</summary>
+    /// <summary>Waits until the member of a service has started, without the warning about a stuck start. A feature calls this before its own work.</summary>
     public static Task WaitForStartAsync(this ISwimCluster cluster, CancellationToken cancellationToken) =>
         cluster.FindContext()?.Started.WaitAsync(cancellationToken) ?? Task.CompletedTask;
 
@@ -67,8 +67,8 @@ internal static class MemberContexts
         };
 
     /// <summary>
-    /// The context of any cluster. One that the application has implemented must have started. If it wraps a member of this process, it has
-    /// that member's context, because a feature needs the member's channels for its guarantee.
+    /// Returns the context of any cluster. A cluster that the application has implemented must have started. If such a cluster wraps a member of this
+    /// process, the result is that member's context, because a feature needs the member's channels for its guarantee.
     /// </summary>
     public static IMemberContext GetContext(this ISwimCluster cluster) =>
         cluster.FindContext()

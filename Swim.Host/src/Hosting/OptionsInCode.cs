@@ -2,7 +2,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace Swim.Host;
 
-/// <summary>The options that no configuration sets, so that a warning can name the call that does. A test compares them with the public API.</summary>
+/// <summary>
+/// Options that can only be set in code, so that a warning about the configuration can name the right call. A test compares the lists with the public API.
+/// </summary>
 /// <param name="Call">The code that sets them.</param>
 /// <param name="Sections">The names that users would give their section, with blanks between them.</param>
 /// <param name="Names">The options, with blanks between them.</param>
@@ -86,7 +88,7 @@ internal sealed record OptionsInCode(string Call, string Sections, string Names)
 
     private static readonly OptionsInCode[] All = [.. OfFeatures, .. OfMember];
 
-    /// <summary>Says where the options at or below an unknown name are set; null if it is no feature and has no such option.</summary>
+    /// <summary>Returns advice that names the call for an unknown setting; null if the setting names no feature and contains none of these options.</summary>
     public static string? AdviceFor(IConfigurationSection setting)
     {
         if (setting.Value is null && Array.Find(All, one => Has(one.Sections, setting.Key)) is { } feature)

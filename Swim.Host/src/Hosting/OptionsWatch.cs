@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 namespace Swim.Host;
 
 /// <summary>
-/// Recognizes a class of Microsoft's behind an application's wrapper, because that class reads its options when it is created. For example,
-/// a container whose <c>IDistributedCache</c> is a shared store has no reason to create the one in memory.
+/// Detects that an application's wrapper hides one of Microsoft's classes, by watching whether the options of that class were read. The class reads its
+/// options when it is created. For example, a container whose <c>IDistributedCache</c> is a shared store has no reason to create the in-memory cache.
 /// </summary>
 /// <typeparam name="TOptions">The options that only this class reads.</typeparam>
 internal sealed class OptionsWatch<TOptions>
@@ -21,7 +21,9 @@ internal sealed class OptionsWatch<TOptions>
             .PostConfigure<OptionsWatch<TOptions>>((_, watch) => watch._wereRead = true);
     }
 
-    /// <summary>Microsoft's other classes wrap nothing, even if the application has created the watched class for another purpose.</summary>
+    /// <summary>
+    /// Whether a service seems to wrap the watched class. Microsoft's other classes never do, even if the watched class was created for another purpose.
+    /// </summary>
     public static bool SeemsWrappedBy(object service, IServiceProvider services) =>
         services.GetService<OptionsWatch<TOptions>>()?._wereRead == true
         && service.GetType().Namespace?.StartsWith("Microsoft.", StringComparison.Ordinal) != true;

@@ -5,11 +5,11 @@ using Microsoft.Extensions.Configuration;
 namespace Swim.Host;
 
 /// <summary>
-/// Reads the value of one setting; null if it is empty. One that cannot be read throws a <see cref="FormatException"/> that names the
-/// setting, the value, and what to write. What the binder of .NET accepted for the first release is read as it was then, with a warning.
+/// Reads the value of one setting; null if the value is empty. An unreadable value causes a <see cref="FormatException"/> that names the setting, the value,
+/// and what to write. A value that the binder of .NET accepted in the first release keeps its meaning, and causes a warning.
 /// </summary>
-/// <param name="name">The documented spelling of its name.</param>
-/// <param name="section">Its place in the configuration.</param>
+/// <param name="name">The documented spelling of the setting's name.</param>
+/// <param name="section">The setting's place in the configuration.</param>
 /// <param name="report">Gets the warnings.</param>
 internal sealed class Setting(string name, IConfigurationSection section, SettingsReport report)
 {
@@ -98,7 +98,7 @@ internal sealed class Setting(string name, IConfigurationSection section, Settin
             throw Wrong($"one of {string.Join(", ", names)}{nearest}");
         }
 
-        // .NET combines names with commas between them into another one.
+        // Enum.TryParse combines comma-separated names like flags, which can give the value of another name.
         if (text.Contains(','))
         {
             Report($"{Path} is '{text}', which counts as {choice}. Write one of {string.Join(", ", names)}.");
@@ -107,7 +107,9 @@ internal sealed class Setting(string name, IConfigurationSection section, Settin
         return choice;
     }
 
-    /// <summary>Adds the entries of one text, and then those of a list: two sources may have given one each.</summary>
+    /// <summary>
+    /// Adds the entries of the setting's own text, and then those of its child list. Two sources of configuration may have given one form each.
+    /// </summary>
     public void AddTo(IList<string> list, Func<string, string[]> split)
     {
         var children = section.GetChildren().ToList();
@@ -189,7 +191,9 @@ internal sealed class Setting(string name, IConfigurationSection section, Settin
     private static string NestedMessage(IConfigurationSection section) =>
         $"{section.Path} is a list or a section, which is not read. Write one value.";
 
-    /// <summary>A bare number from the doubtful one on was most likely meant in milliseconds.</summary>
+    /// <summary>
+    /// Reads a duration. A number without a unit is refused from <paramref name="doubtfulSeconds"/> on, because it was most likely meant in milliseconds.
+    /// </summary>
     private TimeSpan? Duration(int doubtfulSeconds)
     {
         if (Text() is not { } text)

@@ -24,8 +24,8 @@ internal sealed record SettingProblem(
 );
 
 /// <summary>
-/// What was read from the configuration. It is judged only after the code of the program has set its options, because that code may read
-/// the same names in a format of its own: the first release read no section unless it was asked to.
+/// The values and problems that were found in the configuration. They are judged only after the program's code has set its options, because that code may
+/// read the same names in a format of its own. The first release read no section unless it was asked to.
 /// </summary>
 internal sealed class SettingsReport
 {

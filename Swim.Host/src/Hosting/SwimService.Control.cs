@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <content>The everyday operations of an operator. Each waits for the start.</content>
+/// <content>The operations of an operator. Each waits until the member has started.</content>
 internal sealed partial class SwimService : ISwimControl
 {
     public async Task<IReadOnlyDictionary<string, string>> ChangeTagsAsync(

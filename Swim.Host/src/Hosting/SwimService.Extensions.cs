@@ -5,13 +5,13 @@ using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
 
-/// <content>The context of the member, and the ends of a host that do not pass through its stop.</content>
+/// <content>Creates the member's context, attaches its extensions, and finishes them if the host ends without being stopped.</content>
 internal sealed partial class SwimService
 {
     private readonly Lock _creation = new();
     private volatile MemberContext? _context;
 
-    /// <summary>It exists before the member, so that services can subscribe and send while they start.</summary>
+    /// <summary>The member's context. It exists before the member, so that services can subscribe and send while they start.</summary>
     public MemberContext Context => _context ?? CreateContext();
 
     private MemberContext CreateContext()
@@ -53,8 +53,8 @@ internal sealed partial class SwimService
     }
 
     /// <summary>
-    /// The class is found by its name, because the application may have the package Swim.Web and call nothing of it. The findings are about
-    /// the whole application, so a named member leaves them to the default one.
+    /// Attaches the production checks of Swim.Web. Their class is found by name, because the application may reference that package and call nothing in it.
+    /// The findings are about the whole application, so a named member leaves the checks to the default member, if there is one.
     /// </summary>
     private void AttachWebChecks()
     {
@@ -68,7 +68,9 @@ internal sealed partial class SwimService
         }
     }
 
-    /// <summary>A tool may return from its main method without stopping its host, and what it has sent must still arrive.</summary>
+    /// <summary>
+    /// Finishes the extensions when the process exits. A tool may return from its main method without stopping its host, and its messages must still arrive.
+    /// </summary>
     public void FinishAtExit(object? sender, EventArgs arguments)
     {
         using var limit = new CancellationTokenSource(StopTimes.Exit);
@@ -77,8 +79,9 @@ internal sealed partial class SwimService
     }
 
     /// <summary>
-    /// A container disposes its services in the reverse order of their creation. This one is created after the extensions, so a host that is
-    /// disposed without a stop ends them while their caches and the services of their jobs still work.
+    /// Disposes the member before the services that its extensions use. A container disposes its services in the reverse order of their creation, and this
+    /// object is created after the extensions. So a host that is disposed without a stop ends the extensions while their caches and the services of their
+    /// jobs still work.
     /// </summary>
     public sealed class EarlyDisposal(SwimService service) : IAsyncDisposable, IDisposable
     {

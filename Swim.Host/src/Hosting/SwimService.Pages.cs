@@ -13,7 +13,7 @@ internal sealed partial class SwimService
             node.AddDashboardPage(page);
         }
 
-        // A member that never uses messages must not begin to use them only to report that.
+        // The messages page is announced only after the first use of messages, because the announcement would itself be such a use.
         _ = Messenger.Used.ContinueWith(
             _ => Pool.Run(Announce),
             CancellationToken.None,

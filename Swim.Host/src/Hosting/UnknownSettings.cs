@@ -3,10 +3,10 @@ using Microsoft.Extensions.Configuration;
 
 namespace Swim.Host;
 
-/// <summary>Judges a name in the section that is no setting. It may be a typing error, or belong to the program.</summary>
+/// <summary>Judges a name in Swim's section of the configuration that is not a setting. The name may be a typing error, or belong to the program.</summary>
 internal static partial class UnknownSettings
 {
-    // What the tool, the node and other systems call a setting, and no typing error leads to.
+    // The names that the tool, the node's options and other systems use for a setting. They are too different to be found as typing errors.
     private static readonly Dictionary<string, string> OtherNames = new(StringComparer.OrdinalIgnoreCase)
     {
         ["Join"] = "Seeds",
@@ -49,8 +49,8 @@ internal static partial class UnknownSettings
     public static string WithoutKeys(string text) => KeyText().Replace(text, "(a key)");
 
     /// <summary>
-    /// The setting for encryption that this name nearly is; null if there is none. It is stricter than the suggestion of the nearest
-    /// name, because a program with a name of its own, such as <c>KeyPrefix</c> or <c>KeySize</c>, must still start.
+    /// Returns the encryption setting that this name was probably meant to be; null if there is none. The match is stricter than for the suggestion of the
+    /// nearest name, because a program with a setting of its own, such as <c>KeyPrefix</c> or <c>KeySize</c>, must still start.
     /// </summary>
     private static string? KeySettingMeant(IConfigurationSection setting)
     {
@@ -76,7 +76,9 @@ internal static partial class UnknownSettings
         };
     }
 
-    /// <summary>Below a section that may be for anything else, only an exact name with a fitting value counts.</summary>
+    /// <summary>
+    /// Returns the encryption setting that was put below an unrelated section; null if there is none. Only an exact name with a fitting value matches.
+    /// </summary>
     private static string? MisplacedKeySetting(IConfigurationSection setting) =>
         (Spelling.Plain(setting.Key), ValuesOf(setting)) switch
         {

@@ -1,4 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>The context that a service makes before its node. The options carry it to the node, without knowing its layer.</summary>
+/// <summary>
+/// The member's context, which a service creates before its node. The options pass it to the node by this interface, because its class is in a higher layer.
+/// </summary>
 internal interface IServiceContext;

@@ -6,7 +6,7 @@ namespace Swim.Host;
 /// <summary>The logger of membership, messages and the witness.</summary>
 internal static class MemberLogs
 {
-    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
+    /// <summary>The log category. It must not change when a type is renamed, because users filter their logs by it.</summary>
     public const string Category = "Swim.Host.SwimNode";
 
     /// <summary>Returns a logger that writes nothing if the application has no logging.</summary>

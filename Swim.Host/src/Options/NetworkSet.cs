@@ -11,7 +11,7 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class NetworkSet(IReadOnlyList<IPNetwork> networks)
 {
-    /// <summary>Each packet and each record is compared with all ranges.</summary>
+    /// <summary>The most ranges that are allowed, because each packet and each record is compared with all ranges.</summary>
     public const int MaxCount = 256;
 
     private const int MappedPrefixLength = 96;
@@ -19,7 +19,7 @@ internal sealed class NetworkSet(IReadOnlyList<IPNetwork> networks)
 
     private readonly Range[] _ranges = [.. networks.Select(RangeOf)];
 
-    /// <summary>Whether any address is refused. No ranges allow all addresses.</summary>
+    /// <summary>Whether any address is refused. An empty set allows all addresses.</summary>
     public bool IsLimited => _ranges.Length > 0;
 
     /// <summary>Reads a range in CIDR notation, or a single address.</summary>
@@ -56,7 +56,7 @@ internal sealed class NetworkSet(IReadOnlyList<IPNetwork> networks)
             );
         }
 
-        // Such a range is often a slip for one address, and would then allow many more than was meant.
+        // A range with host bits is refused, because it is often meant as one address, and would allow many more.
         var first = FirstAddress(address, length);
         return first.Equals(address)
             ? new IPNetwork(address, length)

@@ -2,10 +2,12 @@ namespace Swim.Host;
 
 /// <summary>A check of a member's set-up. The table in <c>docs/production.md</c> lists them all.</summary>
 /// <param name="Id">The name by which settings and pipelines refer to it. It never changes.</param>
-/// <param name="IsAdvice">Whether its finding is only a warning of the log and of the doctor. A hint would fail deployments that passed before the check was added.</param>
+/// <param name="IsAdvice">
+/// Whether a finding is only a warning in the log and in <c>swim doctor</c>. A hint would fail deployments that passed before the check was added.
+/// </param>
 internal sealed record ProductionCheck(string Id, bool IsAdvice)
 {
-    // It comes first, because the initializers below fill it in their order.
+    // This field must come first, because the initializers below add to it, and run in their textual order.
     private static readonly List<string> Defined = [];
 
     public static IReadOnlyList<string> Ids => Defined;

@@ -62,7 +62,7 @@ public sealed class SwimCallbackJsonConverter<T> : JsonConverter<T>
         writer.WriteEndObject();
     }
 
-    // An attribute would otherwise override the converter that a program has for such callbacks.
+    // Returns the contract with the program's own converter for such callbacks, if it has one. The attribute would otherwise override that converter.
     private static JsonTypeInfo<T>? OwnContract(JsonSerializerOptions options) =>
         options.Converters.Any(one => one is not SwimCallbackJsonConverter<T> && one.CanConvert(typeof(T)))
         && options.TryGetTypeInfo(typeof(T), out var contract)

@@ -13,7 +13,7 @@ internal sealed class MemberPages
     private const int MaxPages = 32;
     private const int MaxTextLength = 1024;
 
-    // A member that builds a page may wait two seconds for reports, and two for the page. The tool waits ten for both attempts.
+    // The most members that are asked for a page. Each may wait two seconds for reports and two for the page, and the tool waits ten seconds in all.
     private const int MaxRelayAttempts = 2;
     private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(4.5);
 
@@ -42,7 +42,7 @@ internal sealed class MemberPages
     private readonly RecentResult<JsonElement> _wholeList;
     private readonly RecentResult<JsonElement> _briefList;
 
-    /// <param name="node">The same member, unless it is a stand-in without sockets.</param>
+    /// <param name="node">The node of that member; null for a substitute without sockets.</param>
     public MemberPages(ISwimCluster cluster, SwimNode? node)
     {
         var options = node?.Options;
@@ -130,7 +130,9 @@ internal sealed class MemberPages
         return page;
     }
 
-    /// <summary>Carries out an action here, or at one member that has the page. It is never repeated, because it may have had its effect.</summary>
+    /// <summary>
+    /// Carries out an action here, or at one member that has the page. A failed call is never repeated, because the action may have taken effect.
+    /// </summary>
     /// <exception cref="ArgumentException">The page, the action or its argument is unknown.</exception>
     /// <exception cref="InvalidOperationException">The action is not possible now, or its outcome is not known.</exception>
     public async Task<JsonObject> ActAsync(
@@ -163,7 +165,7 @@ internal sealed class MemberPages
         return result;
     }
 
-    /// <summary>Carries out an action at a certain other member. A page asks in this way for what does not belong into a report.</summary>
+    /// <summary>Carries out an action at the given peer. A page uses this to fetch data that does not belong in a report.</summary>
     /// <inheritdoc cref="ActAsync" path="/exception"/>
     public async Task<JsonObject> ActAtAsync(
         NodeIdentity member,
@@ -213,7 +215,9 @@ internal sealed class MemberPages
     private ServedPage Keep(IDashboardPage page) =>
         _pages[page.Name] = new ServedPage(page, _cluster, _calls, _clock) { IsInsider = _isInsider };
 
-    /// <summary>Returns null if no other member has the page. Any client can ask for any name, so only such pages are kept.</summary>
+    /// <summary>
+    /// Returns the relay for a page; null if no peer has the page. Only pages that exist get a relay, because any client can ask for any name.
+    /// </summary>
     private RelayedPage? FindRelayed(string name)
     {
         if (_calls.MembersWith(name) is [])
@@ -232,7 +236,7 @@ internal sealed class MemberPages
         return _relayed.GetOrAdd(name, _ => new RelayedPage(query => FetchAsync(name, query)));
     }
 
-    /// <summary>Several requests share it, so none can cancel it.</summary>
+    /// <summary>Fetches a page from a peer that has it. The fetch cannot be cancelled, because several requests share it.</summary>
     private async Task<JsonElement> FetchAsync(string name, PageQuery query)
     {
         string? failure = null;
@@ -280,7 +284,7 @@ internal sealed class MemberPages
         var pages = await Task.WhenAll(reading).ConfigureAwait(false);
         var entries = names.Zip(pages).Where(one => PageDocument.IsUsed(one.Second));
 
-        // An element, unlike a node, is safe for all the requests that share it.
+        // A JsonElement, unlike a JsonNode, is safe for concurrent use by the requests that share the result.
         return JsonElement.Parse(
             PageDocument
                 .ArrayOf(entries.Select(one => PageDocument.EntryOf(one.First, one.Second)))

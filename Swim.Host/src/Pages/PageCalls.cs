@@ -23,7 +23,7 @@ internal sealed record PageCall(string Verb, string? Text = null, string? Action
 internal sealed partial class PageJson : JsonSerializerContext;
 
 /// <summary>Finds and calls the other members that have a page. A member announces a page by subscribing to <c>swim:page/NAME</c>.</summary>
-/// <param name="messenger">Its messenger; null if it has no channels, and so can call no member.</param>
+/// <param name="messenger">The member's messenger; null if the member has no message channels, and so can call no peer.</param>
 internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
 {
     private const string Prefix = "swim:page/";
@@ -56,7 +56,9 @@ internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
         }
     }
 
-    /// <summary>The other members that have a page. Suspects come last, and otherwise the oldest first, because they hold the jobs.</summary>
+    /// <summary>
+    /// Returns the peers that have a page. Suspects come last, and otherwise the oldest come first, because the oldest members hold the jobs.
+    /// </summary>
     public List<NodeIdentity> MembersWith(string page)
     {
         var snapshot = cluster.Snapshot;

@@ -16,7 +16,9 @@ internal static class PageDocument
     public static JsonObject Unused(string name) =>
         Of(name, new PageContent(TitleOf(name), []), isUsed: false);
 
-    /// <summary>The page that stands in for one that cannot be read. It counts as a problem, because the real problems may be hidden.</summary>
+    /// <summary>
+    /// Returns the substitute for a page that cannot be read. The substitute reports a trouble, because the page's real troubles may be hidden.
+    /// </summary>
     public static JsonObject Failed(string name, string reason) =>
         Of(
             name,
@@ -116,7 +118,7 @@ internal static class PageDocument
             _ => node?.DeepClone(),
         };
 
-    /// <summary>Parsed JSON may repeat a name. Such an object can be cloned and written, but throws when its fields are read.</summary>
+    /// <summary>Whether a parsed object repeats a name. Such an object can be cloned and written, but throws when its fields are read.</summary>
     private static bool RepeatsName(JsonObject fields)
     {
         try

@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>The order in which pages list members.</summary>
 internal static class PageOrder
 {
-    /// <summary>By name, with <c>web-2</c> before <c>web-10</c>. It needs no culture, because small containers have none.</summary>
+    /// <summary>Orders members by name, with <c>web-2</c> before <c>web-10</c>. It uses no culture, because small container images have none.</summary>
     public static IComparer<PageMember> OfMembers { get; } =
         Comparer<PageMember>.Create((left, right) => Compare(left.ToString(), right.ToString()));
 

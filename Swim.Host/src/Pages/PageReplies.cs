@@ -6,11 +6,11 @@ namespace Swim.Host;
 /// <summary>Checks what other members reply to the calls of pages, so that one bad reply cannot fail an answer that has other pages too.</summary>
 internal static class PageReplies
 {
-    // Readers and writers of JSON stop at 64 levels, and a reply is put into further ones.
+    // The deepest nesting of a reply. Readers and writers of JSON stop at 64 levels, and a reply is embedded in further levels.
     private const int MaxDepth = 56;
 
-    /// <summary>Parses a reply. .NET decodes a string only when it is used, so this tries each one.</summary>
-    /// <exception cref="JsonException">It is no JSON, or none that can be passed on.</exception>
+    /// <summary>Parses a reply. Each escaped string is decoded at once, because .NET would otherwise throw only when the string is used.</summary>
+    /// <exception cref="JsonException">The reply is not JSON, or is JSON that cannot be passed on.</exception>
     /// <exception cref="InvalidOperationException">A string has half of a surrogate pair.</exception>
     public static JsonElement Parse(ReadOnlySpan<byte> reply)
     {

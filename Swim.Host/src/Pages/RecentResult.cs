@@ -13,7 +13,7 @@ internal sealed class RecentResult<T>(Func<Task<T>> work)
     {
         lock (_lock)
         {
-            // The time is real, because the clock of a test may stand still while its pages are viewed.
+            // This uses the system clock, because the clock of a test may stand still while its pages are viewed.
             if (
                 _result is null
                 || (_result.IsCompleted && TimeProvider.System.GetElapsedTime(_endedAt) >= KeptFor)

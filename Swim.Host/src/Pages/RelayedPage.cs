@@ -3,12 +3,12 @@ using System.Text.Json;
 
 namespace Swim.Host;
 
-/// <summary>A page of other members. However many requests ask for it, they cause only a few calls. Any thread may use it.</summary>
+/// <summary>A page that this member fetches from its peers. Requests share results, so many requests cause only a few calls. Any thread may use it.</summary>
 /// <param name="fetch">Calls a member for the page.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
 internal sealed class RelayedPage(Func<PageQuery, Task<JsonElement>> fetch)
 {
-    // Different texts cannot share a result, so they take turns. The pause uses the system clock, like RecentResult.
+    // The delay before each search for a new text, because different texts cannot share a result. The delay uses the system clock, like RecentResult.
     private static readonly TimeSpan SearchInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly RecentResult<JsonElement> _whole = new(() => fetch(new()));

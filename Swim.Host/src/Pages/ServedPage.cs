@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Host;
 
-/// <summary>A page that this member has. It gathers the reports of the others for it, and answers the members that ask for it.</summary>
+/// <summary>A page that this member has. The class gathers the peers' reports for the page, and answers the peers that ask for the page.</summary>
 internal sealed class ServedPage : IMessageHandler
 {
     /// <summary>The most other members that are asked for their reports, because each costs a connection.</summary>
@@ -109,7 +109,7 @@ internal sealed class ServedPage : IMessageHandler
         }
     }
 
-    /// <summary>A refusal travels in the reply, so that the reader gets the same error at any member.</summary>
+    /// <summary>Carries out an action, and returns a refusal as part of the reply, so that the reader gets the same error at any member.</summary>
     private async Task<JsonObject> TryActAsync(string action, string argument, CancellationToken stop)
     {
         try
@@ -143,7 +143,7 @@ internal sealed class ServedPage : IMessageHandler
     {
         var report = Page.Report()?.ToJsonString();
 
-        // The writer escapes all that is not ASCII, so the characters are bytes.
+        // The JSON writer escapes all characters outside ASCII, so the length of the text equals its size in bytes.
         return report is { Length: > MaxReportBytes }
             ? throw new InvalidOperationException(
                 $"The report of the page {Name} has {report.Length} bytes. Keep it below {MaxReportBytes}."

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 
 namespace Swim.Host;
 
-/// <summary>The page of the shared state: keys, sizes and expiry. Only a reader who may control gets the values.</summary>
+/// <summary>The page of the shared state: keys, sizes and expiry. Only a reader with the right to control the dashboard gets the values.</summary>
 internal sealed class StatePage(SwimNode? node) : IDashboardPage
 {
     private const int MaxValueBytes = 1024;

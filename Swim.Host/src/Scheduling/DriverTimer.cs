@@ -1,11 +1,11 @@
 namespace Swim.Host;
 
-/// <summary>The clock and the one timer of a driver, whose lock guards it.</summary>
-/// <param name="queue">The queue in which it rings.</param>
+/// <summary>The clock and the only timer of a driver. The driver's lock guards them.</summary>
+/// <param name="queue">The queue in which the timer fires.</param>
 /// <param name="ring">Is called on another thread, perhaps a little early. It must call <see cref="Rang"/>.</param>
 internal sealed class DriverTimer(TimeProvider clock, ISerialQueue queue, Action ring) : IDisposable
 {
-    // A timer takes no wait beyond 49 days.
+    // The longest wait for which the timer is set, because a timer accepts no wait beyond 49 days.
     private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
     private readonly long _startedAt = clock.GetTimestamp();
@@ -14,7 +14,7 @@ internal sealed class DriverTimer(TimeProvider clock, ISerialQueue queue, Action
 
     public Moment Now => new(clock.GetElapsedTime(_startedAt).Ticks, clock.GetUtcNow());
 
-    /// <summary>Sets the timer, unless it rings by that time anyway.</summary>
+    /// <summary>Sets the timer, unless it is already set to fire by that time.</summary>
     public void RingBy(long dueAt)
     {
         if (dueAt >= _armedFor)
@@ -24,7 +24,7 @@ internal sealed class DriverTimer(TimeProvider clock, ISerialQueue queue, Action
 
         _timer ??= queue.CreateTimer(clock, ring);
 
-        // A timer counts whole milliseconds, and one that fired early would only be set again.
+        // The wait is rounded up, because a timer counts whole milliseconds, and a timer that fired early would only be set again.
         _armedFor = dueAt;
         var wait = TimeSpan.FromTicks(dueAt) - clock.GetElapsedTime(_startedAt);
         var milliseconds = Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 1, MaxWait.TotalMilliseconds);

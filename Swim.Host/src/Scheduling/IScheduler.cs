@@ -14,7 +14,7 @@ internal interface IScheduler
     /// <summary>Runs work on the thread pool, which the application may starve, and never within this call. The work must not throw.</summary>
     void Post(Action work);
 
-    /// <summary>Makes a queue for the member's own work. It needs a thread only while it has some.</summary>
+    /// <summary>Makes a queue for the member's own work. The queue uses a thread only while it has work.</summary>
     ISerialQueue CreateQueue();
 
     /// <summary>Cancels a token at once, without making the caller wait for its callbacks.</summary>

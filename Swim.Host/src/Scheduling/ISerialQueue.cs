@@ -9,6 +9,6 @@ internal interface ISerialQueue
     /// <summary>Runs work soon, in the order of the calls, and never within this call.</summary>
     void Post(Action work);
 
-    /// <summary>Makes a timer that is not set yet, and that rings once for each setting. It may also ring early, and outside of the queue.</summary>
+    /// <summary>Makes a timer that is not set yet, and that fires once for each setting. It may also fire early, and outside of the queue.</summary>
     ITimer CreateTimer(TimeProvider clock, Action ring);
 }

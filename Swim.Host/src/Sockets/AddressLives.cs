@@ -34,7 +34,7 @@ internal sealed class AddressLives(IEnumerable<string> linuxTable)
             : AddressLife.Stable;
     }
 
-    /// <summary>What the table of Linux says. An address that it lacks is stable.</summary>
+    /// <summary>Looks up an address in the table of Linux. An address that the table lacks counts as stable.</summary>
     public AddressLife Of(IPAddress address)
     {
         var text = _flags[Convert.ToHexStringLower(address.GetAddressBytes())].FirstOrDefault();

@@ -36,10 +36,10 @@ internal sealed class ClosedPorts
     }
 
     /// <summary>
-    /// Asks a port again, if it belongs to this check. The member calls this just before it sends a datagram of its own there.
+    /// Sends another datagram to a port, if the port belongs to this check. The member calls this just before it sends its own datagram to that port.
     /// <para>
-    /// After six errors, Linux sends a host only one a second, and that answers the first datagram that comes. The member's probes and
-    /// repeated segments would otherwise get them all, on a socket that never sees them.
+    /// After six ICMP errors, Linux sends a host only one error a second, in answer to the first datagram that comes. The member's probes and retransmissions
+    /// would otherwise use up all those errors, on a socket that never sees them.
     /// </para>
     /// </summary>
     public void AskAgain(IPEndPoint endPoint)

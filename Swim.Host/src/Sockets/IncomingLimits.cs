@@ -6,10 +6,11 @@ namespace Swim.Host;
 internal sealed class IncomingLimits(StreamSettings settings, NodeTelemetry telemetry)
 {
     /// <summary>
-    /// At a limit the oldest silent connection is evicted, so that a port scanner cannot keep members out. Returns false if none is silent.
+    /// Makes room for a new connection. At a limit, the oldest silent connection is closed, so that a port scanner cannot keep members out. Returns false if
+    /// a limit is reached and no connection is silent.
     /// </summary>
     /// <param name="links">All connections, the oldest first.</param>
-    /// <param name="from">The address of a new one.</param>
+    /// <param name="from">The address of the new connection.</param>
     /// <param name="remove">Removes a connection that has been closed.</param>
     public bool TryMakeRoom(List<TcpLink> links, IPAddress from, Action<TcpLink> remove)
     {

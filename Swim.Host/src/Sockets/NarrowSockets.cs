@@ -15,7 +15,7 @@ internal static class NarrowSockets
     // The options of TCP take a part of each segment.
     private const int SegmentBytes = StreamConnection.NarrowBytes + 40;
 
-    /// <summary>Must precede the connect, which tells the other end the limit too.</summary>
+    /// <summary>Limits the segment size of a socket. Call this before the connect, which tells the other end the limit too.</summary>
     public static void Narrow(Socket socket)
     {
         try
@@ -59,7 +59,7 @@ internal static class NarrowSockets
             return count;
         }
 
-        // After a failure, this call tells its reason.
+        // After a failure of the native send, this call reports the reason.
         return socket.Send(packet, SocketFlags.None, out error);
     }
 }

@@ -8,8 +8,8 @@ internal static class PlainFile
         (OperatingSystem.IsLinux() ? Linux.IsRegular(path) : null) ?? ExistsWithoutStatx(path);
 
     /// <summary>
-    /// The same for Windows, macOS and older versions of musl. Devices are known by their folder, and a pipe cannot seek. The file is
-    /// opened for writing too, because opening a pipe only for reading would wait for a writer.
+    /// Whether a path leads to a plain file on Windows, macOS and older versions of musl. Devices are known by their folder, and a pipe cannot seek. The file
+    /// is opened for writing too, because opening a pipe only for reading would wait for a writer.
     /// </summary>
     public static bool ExistsWithoutStatx(string path)
     {

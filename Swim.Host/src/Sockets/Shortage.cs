@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Swim.Host;
 
-/// <summary>R20.15: recognizes the faults that pass when the process or its disk has room again.</summary>
+/// <summary>R20.15: recognizes the temporary faults that come from a lack of file handles or of disk space.</summary>
 internal static class Shortage
 {
     // ENFILE, EMFILE, ENOSPC and EDQUOT. The last has another number outside Linux.

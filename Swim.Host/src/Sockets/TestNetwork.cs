@@ -4,11 +4,11 @@ using System.Net.Sockets;
 namespace Swim.Host;
 
 /// <summary>
-/// The network of one member as a test has arranged it. The member's transports ask it what they may reach, and report what they send and
-/// receive. Other members have none. Any thread may use it.
+/// The network of one member as a test has arranged it. The member's transports ask this class what they may reach, and report what they send and receive.
+/// Members outside of tests have no such object. Any thread may use it.
 /// </summary>
 /// <param name="own">The endpoint at which the member listens.</param>
-/// <param name="traffic">The account of all members of its test cluster.</param>
+/// <param name="traffic">Counts the traffic of all members of the test cluster.</param>
 /// <param name="isSeparatedFrom">Tells which members are on another side of a split; null outside of a test cluster.</param>
 internal sealed class TestNetwork(
     IPEndPoint own,
@@ -36,7 +36,7 @@ internal sealed class TestNetwork(
         : ports.All(traffic.HasEnded) ? true
         : null;
 
-    /// <summary>Comes just before a socket connects. It refuses in place of the system, because Windows takes two seconds for that.</summary>
+    /// <summary>Is called just before a socket connects. It throws in place of the system's refusal, because Windows takes two seconds to refuse.</summary>
     /// <exception cref="SocketException">The other member cannot be reached, or has ended.</exception>
     public void Dial(Socket socket, IPEndPoint other)
     {

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Swim.Host;
 
 /// <summary>
-/// The account of what the members of a test cluster have sent to each other and not received yet. The test's clock waits for that. Their
-/// sockets cannot tell, because macOS delivers on loopback only a moment after the send. Any thread may use it.
+/// Counts what the members of a test cluster have sent to each other and not yet received, so that the test's clock can wait for its arrival. The sockets
+/// cannot tell, because macOS delivers on loopback only shortly after the send. Any thread may use it.
 /// </summary>
 internal sealed class TestTraffic
 {
@@ -73,7 +73,9 @@ internal sealed class TestTraffic
         }
     }
 
-    /// <summary>Returns false if the other member has ended. A connection counts only if its socket is bound, because its port identifies it.</summary>
+    /// <summary>
+    /// Records a new connection, and returns false if the other member has ended. Only a bound socket is tracked, because its port identifies the connection.
+    /// </summary>
     public bool TryDial(Host host, Socket socket, IPEndPoint other)
     {
         var from = socket.LocalEndPoint;
@@ -137,16 +139,16 @@ internal sealed class TestTraffic
         }
     }
 
-    /// <summary>One member. The account's lock guards it.</summary>
+    /// <summary>The counts of one member. The lock of <see cref="TestTraffic"/> guards them.</summary>
     internal sealed class Host
     {
         public bool HasEnded { get; set; }
 
-        /// <summary>How many datagrams are on their way to it.</summary>
+        /// <summary>The number of datagrams that are on their way to the member.</summary>
         public int Datagrams { get; set; }
     }
 
-    /// <summary>One end of a connection. That of the listener has no socket until it has accepted the connection.</summary>
+    /// <summary>One end of a connection. The listener's end has no socket until the listener has accepted the connection.</summary>
     private sealed class Side(Host host)
     {
         public Host Host => host;
@@ -158,11 +160,13 @@ internal sealed class TestTraffic
 
     private sealed record Connection(EndPoint From, Side Dialer, Side Listener)
     {
-        /// <summary>An attempt that was given up before its first byte may never reach the listener.</summary>
+        /// <summary>Whether the connection needs no more tracking. An attempt that was given up before its first byte may never reach the listener.</summary>
         public bool IsOver =>
             Dialer.IsClosed && (Listener.IsClosed || (Listener.Socket is null && Dialer.Written == 0));
 
-        /// <summary>A member closes its end when it learns that the other end is closed.</summary>
+        /// <summary>
+        /// Whether the accept, any bytes or a close are still on their way. A member closes its end when it learns that the other end is closed.
+        /// </summary>
         public bool IsInFlight =>
             Listener.Socket is null
             || Dialer.IsClosed != Listener.IsClosed

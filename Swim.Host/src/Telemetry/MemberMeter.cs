@@ -12,7 +12,7 @@ internal sealed class MemberMeter(IMeterFactory? factory, string? nodeName)
     /// <summary>The value of <c>swim.node.name</c>; null for none.</summary>
     public string? NodeName { get; private set; } = nodeName;
 
-    /// <summary>Takes the options of the member that has started, because code may have given it a name or a meter of its own.</summary>
+    /// <summary>Switches to the meter and the name of the started member, because code may have given the member its own.</summary>
     public void UseOptions(IMeterFactory? meters, string? name)
     {
         _meter = SwimMeter.Of(meters);
@@ -23,7 +23,7 @@ internal sealed class MemberMeter(IMeterFactory? factory, string? nodeName)
     public T GetOrAdd<T>(Func<Meter, T> create)
         where T : class => _meter.GetOrAdd(create);
 
-    /// <summary>The attributes of a measurement: these, and the name of the node.</summary>
+    /// <summary>Returns the attributes of a measurement, which are the given attributes and the name of the node.</summary>
     public MemberTags Tags(params KeyValuePair<string, object?>[] own) => new(this, own);
 }
 

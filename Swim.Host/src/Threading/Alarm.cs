@@ -1,12 +1,14 @@
 namespace Swim.Host;
 
-/// <summary>Lets one thread sleep until a time, or until it is woken. Timers of the system ring on the thread pool, so it uses none.</summary>
+/// <summary>
+/// Lets one thread sleep until a time, or until it is woken. It uses no timer of the system clock, because those timers fire on the thread pool.
+/// </summary>
 internal sealed class Alarm : IDisposable
 {
     // The event has no handle of the system, and any thread may set it at any time, so it is never disposed.
     private readonly ManualResetEventSlim _event = new(false, spinCount: 0);
 
-    // Only the timer of another clock tells when that one jumps.
+    // The timer of a custom clock, which alone reveals when that clock jumps; null for the system clock.
     private readonly ITimer? _timer;
     private long _timerAt = MemberClock.Never;
     private volatile bool _hasRung;

@@ -1,11 +1,11 @@
 namespace Swim.Host;
 
-/// <summary>The timers of all members of the process. Those of the system cannot serve, because they ring on the thread pool.</summary>
+/// <summary>Runs the timers of all members of the process on one thread. The timers of .NET are unsuitable, because they fire on the thread pool.</summary>
 #pragma warning disable CA1001 // The event has no handle of the system, and lasts as long as the process.
 internal sealed class OwnTimers
 #pragma warning restore CA1001
 {
-    // Another clock may stand still, as in a test. Its timers are then not to keep the thread busy.
+    // The least real wait for a timer of a custom clock. Such a clock may stand still, as in a test, and its timers must then not keep the thread busy.
     private static readonly TimeSpan MinWaitForOtherClock = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
@@ -31,8 +31,8 @@ internal sealed class OwnTimers
         }
     }
 
-    /// <param name="clock">The clock. Only a timer of its own tells when a clock other than the system's jumps, so that is set too.</param>
-    /// <param name="post">Takes the ringing to another thread, so that it delays no other timer.</param>
+    /// <param name="clock">The timer's clock. A custom clock also gets a timer of its own, because only that timer reveals when the clock jumps.</param>
+    /// <param name="post">Runs the callback on another thread, so that the callback delays no other timer.</param>
     public ITimer Create(TimeProvider clock, Action<Action> post, Action ring)
     {
         // The timer must not keep the trace or the scopes of the caller that happened to need it first.
@@ -43,8 +43,8 @@ internal sealed class OwnTimers
                 : clock.CreateTimer(RingOrPost, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         return new OwnTimer(this, post, ring, other);
 
-        // A test's clock rings all due timers on any thread that reads it, and that thread may hold the lock of another driver.
-        // A clock that moves at each reading would keep that thread for good, because each ringing makes the next timer due.
+        // A test's clock fires all due timers on any thread that reads it, and that thread may hold the lock of another driver. A clock that moves at each
+        // reading would keep that thread forever, because each callback makes the next timer due. Both cases post the callback.
         void RingOrPost(object? state)
         {
             if (LockOrder.IsAnyHeld || clock.GetUtcNow() < clock.GetUtcNow())

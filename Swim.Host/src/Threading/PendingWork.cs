@@ -6,10 +6,10 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class PendingWork
 {
-    // The application's code may block, or wait for the very clock that waits for it.
+    // How long the clock waits for the application's code, which may block, or may itself wait for the clock.
     private static readonly TimeSpan UsualLimit = TimeSpan.FromSeconds(2);
 
-    // A member's own work waits for neither, but its first compilation can take many seconds on a busy machine.
+    // How long the clock waits for a member's own work. That work does not block, but its first compilation can take many seconds on a busy machine.
     private static readonly TimeSpan OwnLimit = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -17,7 +17,7 @@ internal sealed class PendingWork
         ReferenceEqualityComparer.Instance
     );
 
-    /// <summary>Whether all work has ended, or has had its time by the real clock.</summary>
+    /// <summary>Whether all work has ended, or has exceeded its limit in real time.</summary>
     public bool IsDone
     {
         get
@@ -32,7 +32,7 @@ internal sealed class PendingWork
     }
 
     /// <param name="work">Any object that stands for the work.</param>
-    /// <param name="isOwn">Whether it runs no code of the application.</param>
+    /// <param name="isOwn">Whether the work runs no code of the application.</param>
     public void Begin(object work, bool isOwn = false)
     {
         lock (_lock)

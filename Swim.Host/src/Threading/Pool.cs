@@ -13,8 +13,8 @@ internal static class Pool
     public static void Post(Action work) => TryPost(work);
 
     /// <summary>
-    /// Takes the place of <see cref="Task.Run(Func{Task})"/>. If the pool is refused a thread, that drops the work but leaves its failed task in
-    /// the queue, and the process ends when the pool comes to that task.
+    /// Replaces <see cref="Task.Run(Func{Task})"/>. If the system refuses the pool a thread, <c>Task.Run</c> drops the work but leaves its failed task in the
+    /// queue, and the process ends when the pool reaches that task.
     /// </summary>
     public static Task Run(Func<Task> work) => Begin(work).Unwrap();
 
@@ -30,13 +30,13 @@ internal static class Pool
         Guard(static end => end.source.TrySetResult(end.result), (source, result));
 
     /// <summary>
-    /// Takes the place of <see cref="CancellationTokenSource.CancelAsync"/>, which drops the callbacks if the pool is refused a thread. An empty
-    /// piece of work finds that out first. The pool then needs no further thread for the callbacks, because it has just asked for one.
+    /// Replaces <see cref="CancellationTokenSource.CancelAsync"/>, which drops the callbacks if the system refuses the pool a thread. An empty work item is
+    /// posted first to detect a refusal. The pool then needs no further thread for the callbacks, because it has just asked for a thread.
     /// </summary>
     public static Task CancelAsync(CancellationTokenSource source) =>
         CancelAsync(source, isRefused: !TryPost(static () => { }));
 
-    /// <summary>The token is cancelled at once, unless the pool has been refused a thread. It is then cancelled when the pool comes to that.</summary>
+    /// <summary>Cancels the token at once. If the pool has been refused a thread, the cancellation is queued on the pool instead.</summary>
     public static Task CancelAsync(CancellationTokenSource source, bool isRefused)
     {
         return isRefused ? Run(Cancel) : source.CancelAsync();
@@ -48,7 +48,7 @@ internal static class Pool
         }
     }
 
-    /// <summary>Does something whose last effect is to queue work, such as completing a task that the application awaits.</summary>
+    /// <summary>Runs an action whose last effect is to queue work, such as completing a task, and catches the exception for a refused thread.</summary>
     public static void Guard<T>(Action<T> queue, T argument) => TryQueue(queue, argument);
 
     private static bool TryPost(Action work) =>
@@ -85,8 +85,8 @@ internal static class Pool
     }
 
     /// <summary>
-    /// The pool counts a refused thread as running for the rest of the process, and so runs no work once it has no other. This gives it another
-    /// as soon as the system allows that, and then keeps that one from ending as idle.
+    /// Keeps the pool working after a refusal. The pool counts a refused thread as running for the rest of the process, and so runs no work once it has no
+    /// other thread. This loop adds a thread as soon as the system allows, and then posts empty work so that the thread does not end as idle.
     /// </summary>
     private static void KeepAlive()
     {
@@ -108,7 +108,7 @@ internal static class Pool
         }
     }
 
-    /// <summary>The pool starts a thread for waiting work when its minimum rises.</summary>
+    /// <summary>Makes the pool start a thread for its waiting work, by raising the pool's minimum briefly.</summary>
     private static void AddThread()
     {
         ThreadPool.GetMinThreads(out var workers, out var ports);

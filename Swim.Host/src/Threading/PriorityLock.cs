@@ -22,7 +22,9 @@ internal sealed class PriorityLock
         _turn.Enter();
     }
 
-    /// <summary>The caller must not hold the lock, because it would queue behind a thread that waits for it.</summary>
+    /// <summary>
+    /// Takes the lock ahead of new callers. The caller must not hold the lock already, because it could queue behind a thread that waits for the lock.
+    /// </summary>
     public void EnterWithPriority()
     {
         lock (_queue)

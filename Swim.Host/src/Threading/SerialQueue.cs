@@ -5,7 +5,7 @@ namespace Swim.Host;
 /// <summary>A queue that has one of the <see cref="SharedThreads"/> while it has work. It holds nothing otherwise, so it needs no disposal.</summary>
 internal sealed class SerialQueue : ISerialQueue
 {
-    // After so many pieces of work it gives up its thread, if the system has refused a thread to another queue.
+    // After this many pieces of work, the queue gives up its thread if the system has refused a thread to another queue.
     private const int MaxInRow = 64;
 
     private readonly ConcurrentQueue<Action> _posted = [];

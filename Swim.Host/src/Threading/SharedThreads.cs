@@ -18,7 +18,7 @@ internal sealed class SharedThreads(Action<string, Action> start, Func<bool> exp
     private readonly Lock _lock = new();
     private readonly List<Worker> _idle = [];
 
-    // This work has found no idle thread. A new thread takes it, or one that becomes free before.
+    // The work that has found no idle thread. A new thread takes it, unless a busy thread becomes free first.
     private readonly Queue<Action> _waiting = [];
     private int _starting;
 
@@ -33,7 +33,7 @@ internal sealed class SharedThreads(Action<string, Action> start, Func<bool> exp
         }
     }
 
-    /// <summary>Runs work that does not throw. It neither throws nor waits.</summary>
+    /// <summary>Runs work on a shared thread. The work must not throw. This call neither throws nor waits.</summary>
     public void Run(Action work)
     {
         Worker? worker = null;
@@ -98,7 +98,7 @@ internal sealed class SharedThreads(Action<string, Action> start, Func<bool> exp
         return null;
     }
 
-    /// <summary>Returns null if the thread is to end.</summary>
+    /// <summary>Waits for a worker's next work. Returns null if the thread has been idle for long and is to end.</summary>
     private Action? WaitForWork(Worker worker)
     {
         while (!worker.HasWork.Wait(IdleTime))

@@ -29,7 +29,9 @@ internal static class StartersContext
         });
     }
 
-    /// <summary>The work keeps following the process's default culture unless the caller has chosen another.</summary>
+    /// <summary>
+    /// Returns an action that applies the caller's culture. Only a culture that differs is set, so that other work keeps following the process's default.
+    /// </summary>
     private static Action CaptureCulture()
     {
         var culture = CultureInfo.CurrentCulture;

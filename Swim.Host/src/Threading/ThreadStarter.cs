@@ -8,7 +8,7 @@ internal sealed class ThreadStarter
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    // The first one stays until its thread runs.
+    // The threads that the system has refused. The first entry stays in the queue until its thread runs.
     private readonly Queue<(string Name, Action Work)> _waiting = [];
     private readonly OwnTimers _timers = new();
     private readonly Action<Thread> _launch;
@@ -40,11 +40,13 @@ internal sealed class ThreadStarter
         }
     }
 
-    /// <summary>.NET reports a thread that the system refuses as a lack of memory, whatever is missing.</summary>
+    /// <summary>
+    /// Whether an exception means that the system has refused a thread. .NET reports that as a lack of memory, whichever resource is missing.
+    /// </summary>
     public static bool IsRefusal(Exception exception) =>
         exception is OutOfMemoryException or ThreadStartException;
 
-    /// <summary>Starts the thread of the timers, and the one that .NET would otherwise start with the first timer of its own.</summary>
+    /// <summary>Starts the thread of Swim's timers, and the thread of .NET's timers, which .NET would otherwise start only with its first timer.</summary>
     /// <exception cref="OutOfMemoryException">The system refuses a thread.</exception>
     public void Prepare()
     {

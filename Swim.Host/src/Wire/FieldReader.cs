@@ -10,12 +10,12 @@ internal delegate T ItemReader<out T>(ref FieldReader reader);
 
 /// <summary>
 /// Reads what a <see cref="FieldWriter"/> or a <see cref="ContentWriter"/> of another member wrote.
-/// Bytes that it did not write are no exception: from the first
-/// fault on all that is read is empty or zero, and the caller asks <see cref="HasFailed"/> at the end.
+/// Malformed bytes cause no exception. After the first fault, every read returns an empty value or zero, and the caller checks <see cref="HasFailed"/> at the
+/// end.
 /// </summary>
 internal ref struct FieldReader(ReadOnlySpan<byte> content)
 {
-    /// <summary>What was not read yet.</summary>
+    /// <summary>The bytes that have not been read yet.</summary>
     public ReadOnlySpan<byte> Rest { get; private set; } = content;
 
     public bool HasFailed { get; private set; }
@@ -91,7 +91,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> content)
 
     public Dictionary<string, string> ReadPairs()
     {
-        // Not of that capacity: the count may be a lie.
+        // The dictionary does not get the count as its capacity, because the count may be false.
         var pairs = new Dictionary<string, string>(StringComparer.Ordinal);
 
         for (var count = ReadNumber<ushort>(); count > 0 && !HasFailed; count--)

@@ -4,7 +4,7 @@ namespace Swim.Host;
 
 /// <summary>Puts the name of a member before its address, as in <c>shop-1 (10.0.0.1:7946)</c>, because operators know members by name.</summary>
 /// <param name="snapshot">The members that are known.</param>
-/// <param name="ownName">The name of the member whose snapshot this is, which has no metadata for a moment when its identity changes.</param>
+/// <param name="ownName">The name of the snapshot's own member, which briefly has no metadata when its identity changes.</param>
 internal sealed class KnownNames(SwimSnapshot<NodeIdentity> snapshot, string? ownName = null)
 {
     /// <summary>The printable name of a member; null if none is known.</summary>
@@ -19,8 +19,8 @@ internal sealed class KnownNames(SwimSnapshot<NodeIdentity> snapshot, string? ow
         NameOf(member) is { } name ? $"{name} ({member.EndPoint})" : $"{member.EndPoint}";
 
     /// <summary>
-    /// Returns a sentence with the name before the first mention of each member, by its address or by its identity. An identity keeps its
-    /// generation only where the sentence has another at the same address.
+    /// Returns the sentence with each member's name inserted before the first mention of its address or identity. An identity keeps its generation only if
+    /// the sentence has another identity with the same address.
     /// </summary>
     public string InsertInto(string sentence)
     {

@@ -4,12 +4,12 @@ using System.Globalization;
 namespace Swim.Host;
 
 /// <summary>
-/// What a member speaks, receives and publishes (R20.1). It travels as a reserved tag, because the released readers of metadata would
-/// take appended bytes for keys.
+/// A member's offer: the protocols that it supports, and the topics that it receives and publishes (R20.1). The offer travels as a reserved tag, because
+/// earlier releases would read bytes that are appended to the metadata as keys.
 /// </summary>
-/// <param name="Capabilities">The names of the protocols that it speaks.</param>
-/// <param name="Subscriptions">The names that it receives, each with a serial number that changes when it subscribes again.</param>
-/// <param name="Publications">The topics that it publishes.</param>
+/// <param name="Capabilities">The names of the protocols that the member supports.</param>
+/// <param name="Subscriptions">The names that the member receives, each with a serial number that changes when the member subscribes again.</param>
+/// <param name="Publications">The topics that the member publishes.</param>
 internal sealed record MemberOffer(
     IReadOnlySet<string> Capabilities,
     IReadOnlyDictionary<string, uint> Subscriptions,
@@ -26,7 +26,7 @@ internal sealed record MemberOffer(
 
     private const string Version = "v1";
 
-    // These are no capabilities, because the released readers refuse an offer with more of those than the application alone may have.
+    // These words are not listed as capabilities, because earlier releases refuse an offer with more capabilities than the application alone may have.
     private const string DatagramsWord = "udp";
     private const string ReplaceableWord = "joint";
     private const string StrictWord = "strict";
@@ -34,16 +34,16 @@ internal sealed record MemberOffer(
     public static MemberOffer None { get; } =
         new(FrozenSet<string>.Empty, FrozenDictionary<string, uint>.Empty, FrozenSet<string>.Empty);
 
-    /// <summary>Whether all its names are those of features that also work without an offer. It is not part of the tag.</summary>
+    /// <summary>Whether all names in the offer belong to features that also work without an offer. This flag is not part of the tag.</summary>
     public bool IsDispensable { get; init; }
 
-    /// <summary>R20.14: whether it accepts connections of datagrams.</summary>
+    /// <summary>R20.14: whether the member accepts message connections over datagrams.</summary>
     public bool SupportsDatagrams { get; init; }
 
-    /// <summary>R22.3: whether the holder of a lease may replace it as a voter without the long wait.</summary>
+    /// <summary>R22.3: whether the holder of a lease may replace the member as a voter without the long wait.</summary>
     public bool IsReplaceableVoter { get; init; }
 
-    /// <summary>R25.5: whether it has <see cref="SwimNodeOptions.StrictGuarantees"/>.</summary>
+    /// <summary>R25.5: whether the member has <see cref="SwimNodeOptions.StrictGuarantees"/>.</summary>
     public bool IsStrict { get; init; }
 
     public bool SpeaksChannels => Capabilities.Contains(Channels);
@@ -100,7 +100,7 @@ internal sealed record MemberOffer(
         return string.Join(' ', words.Order(StringComparer.Ordinal).Prepend(Version));
     }
 
-    /// <summary>Reads the tag. Returns null if it is none of this version, or exceeds a limit. Unknown words are ignored.</summary>
+    /// <summary>Parses the tag. Returns null if the tag has another version, or exceeds a limit. Unknown words are ignored.</summary>
     public static MemberOffer? Parse(string tag)
     {
         if (tag.Length > MaxLength || tag.Split(' ') is not [Version, .. var words])

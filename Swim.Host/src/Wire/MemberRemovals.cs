@@ -87,8 +87,8 @@ internal static class MemberRemovals
         Read(snapshot, KeyOf(record.Identity)).Exists(removal => removal.Covers(record));
 
     /// <summary>
-    /// Whether leases and caches need not wait for a process, because it was removed (R25.3). One that is no longer a member is also covered by the
-    /// removal of a later process at its address, because a key keeps only one removal for each address.
+    /// Whether leases and caches need not wait for a process, because the process was removed (R25.3). A process that is no longer a member is also covered
+    /// by the removal of a later process at its address, because a key keeps only one removal for each address.
     /// </summary>
     public static bool CoverProcess(SwimSnapshot<NodeIdentity> snapshot, NodeIdentity process) =>
         snapshot.StandingOf(process) switch
@@ -101,7 +101,9 @@ internal static class MemberRemovals
                 ),
         };
 
-    /// <summary>Whether the last process that is known at an address was removed. A member that has restarted has no record of it.</summary>
+    /// <summary>
+    /// Whether the last known process at an address was removed. Without a record for the address, as after a restart, any removal at the address counts.
+    /// </summary>
     public static bool IsRemovedAt(SwimSnapshot<NodeIdentity> snapshot, NodeIdentity address) =>
         snapshot.TryGetMember(address, out var record)
             ? snapshot.IsRemoved(record.Identity)

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// The metadata of a member without its tags. Decoded tags take five times the memory of their bytes, and <see cref="MemberMetadata"/> is kept once
-/// it was read. So the host reads this instead wherever it looks at every member.
+/// The metadata of a member without its tags. Decoded tags take five times the memory of their bytes, and a <see cref="MemberMetadata"/> stays cached once it
+/// was read. So the host reads this summary instead wherever it looks at every member.
 /// </summary>
 internal readonly record struct MetadataSummary(
     Guid InstanceId,

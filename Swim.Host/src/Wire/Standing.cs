@@ -3,27 +3,27 @@ namespace Swim.Host;
 /// <summary>What membership says about a process.</summary>
 internal enum Standing
 {
-    /// <summary>It has no record: gossip has not told of it yet, or it was forgotten.</summary>
+    /// <summary>The process has no record, because gossip has not told of it yet, or it was forgotten.</summary>
     Unknown,
     Active,
 
-    /// <summary>It was declared Down, and may still be running behind a partition.</summary>
+    /// <summary>The process was declared Down, and may still be running behind a partition.</summary>
     Silent,
 
-    /// <summary>It was declared Down, and an operator has said that it is not to be waited for (R23.2).</summary>
+    /// <summary>The process was declared Down, and an operator has said that it is not to be waited for (R23.2).</summary>
     Removed,
 
-    /// <summary>It has left, and may still be finishing its requests.</summary>
+    /// <summary>The process has left, and may still be finishing its requests.</summary>
     Left,
 
-    /// <summary>A newer identity has taken its address, so it cannot come back.</summary>
+    /// <summary>A newer identity has taken the address of the process, so the process cannot come back.</summary>
     Replaced,
 }
 
 /// <summary>The one place that reads the standing of a process from a snapshot.</summary>
 internal static class Standings
 {
-    /// <summary>The process may be the one that took the snapshot.</summary>
+    /// <summary>Returns the standing of a process, which may be the snapshot's own member.</summary>
     public static Standing StandingOf(this SwimSnapshot<NodeIdentity> snapshot, NodeIdentity process)
     {
         if (process.HasSameAddress(snapshot.Identity))

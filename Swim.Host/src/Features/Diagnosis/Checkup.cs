@@ -3,10 +3,10 @@ using System.Text.Json;
 namespace Swim.Host;
 
 /// <summary>
-/// Makes the report that <c>swim doctor</c> asks for: the hints and the advice of this member, and which others it cannot reach over UDP or TCP.
+/// Makes the report that <c>swim doctor</c> asks for: the hints and the advice of this member, and the peers that it cannot reach over UDP or TCP.
 /// <para>
-/// It sends each of them an Announce by datagram and one over a stream. Members of every release answer that with a Feed, on the way
-/// that the Announce came (R16.8), so the Feed proves that way in both directions.
+/// The member sends each tested peer an Announce by datagram and another over a stream. Members of every release answer with a Feed over the same transport
+/// (R16.8), so the Feed proves that this transport works in both directions.
 /// </para>
 /// </summary>
 internal sealed class Checkup(
@@ -18,11 +18,11 @@ internal sealed class Checkup(
     /// <summary>How long a member takes at most for its report.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(3);
 
-    // Where all members answer, each is tried by as many, and the cost of one does not grow with the cluster.
+    // The most peers that one member tests. If all members report, each is tested equally often, and the cost per member does not grow with the cluster.
     private const int MaxTried = 16;
     private const int MaxWaitingAskers = 16;
 
-    // So many datagrams are not all lost by chance.
+    // How often an Announce is sent at most. It is unlikely that this many datagrams are all lost by chance.
     private const int Rounds = 6;
 
     private readonly List<Action<CheckupReport>> _askers = [];
@@ -30,7 +30,7 @@ internal sealed class Checkup(
     private int _tried;
     private int _round;
 
-    /// <summary>Calls back in a later tick. Those who ask while a trial runs share its result.</summary>
+    /// <summary>Starts a checkup, and passes the report to the callback in a later tick. Callers that ask while a checkup runs share its report.</summary>
     public void Answer(ReadOnlyMemory<byte> question, Action<ReadOnlyMemory<byte>> answer)
     {
         if (_askers.Count == 0)
@@ -94,7 +94,7 @@ internal sealed class Checkup(
         }
     }
 
-    /// <summary>Takes the members that follow this one in the order of addresses.</summary>
+    /// <summary>Chooses the peers to test, which are those that follow this member in the order of addresses.</summary>
     private void ChooseMembers()
     {
         var own = Position(member.Identity);
@@ -116,7 +116,7 @@ internal sealed class Checkup(
 
     private void Report()
     {
-        // A member that has left or restarted during the trial says nothing about the network.
+        // A peer that has left or restarted during the checkup says nothing about the network.
         var snapshot = member.Snapshot;
         var failures = _unanswered
             .Where(pair => snapshot.StandingOf(pair.Key) == Standing.Active)
@@ -130,7 +130,10 @@ internal sealed class Checkup(
         _askers.Clear();
     }
 
-    /// <summary>One finding for each id, with the causes first. The check no-seeds says where a member without seeds is a mistake.</summary>
+    /// <summary>
+    /// Converts hints to findings, one for each id, with the causes first. The hint NoSeeds is left out, because the check no-seeds decides whether that is a
+    /// mistake.
+    /// </summary>
     public static List<CheckupFinding> FindingsOf(IEnumerable<SwimHint> hints) =>
         [
             .. hints

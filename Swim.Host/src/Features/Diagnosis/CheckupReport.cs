@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Swim.Host;
 
-/// <summary>The ways in which a member has failed to reach another one.</summary>
+/// <summary>The transports over which a member has failed to reach a peer.</summary>
 [Flags]
 internal enum FailedCarriers : byte
 {
@@ -13,25 +13,27 @@ internal enum FailedCarriers : byte
 
 /// <summary>A hint in a <see cref="CheckupReport"/>.</summary>
 /// <param name="Id">The id of its production check, or else the hyphenated name of its kind.</param>
-/// <param name="IsCause">Whether it explains the problems of features.</param>
-/// <param name="Text">Its text, which is empty if the report had no room for it.</param>
+/// <param name="IsCause">Whether the finding explains the problems of features.</param>
+/// <param name="Text">The text of the finding, which is empty if the report had no room for it.</param>
 internal sealed record CheckupFinding(string Id, bool IsCause, string Text);
 
 /// <summary>What one member answers to <c>swim doctor</c>. <c>spec/wire-format.md</c> has its bytes.</summary>
-/// <param name="Tried">How many other members it has tried to reach.</param>
-/// <param name="Failures">Those of them that did not answer.</param>
+/// <param name="Tried">The number of peers that the member has tried to reach.</param>
+/// <param name="Failures">The peers that did not answer.</param>
 internal sealed record CheckupReport(
     int Tried,
     IReadOnlyList<(NodeIdentity Member, FailedCarriers Carriers)> Failures,
     IReadOnlyList<CheckupFinding> Findings
 )
 {
-    /// <summary>Asks for advice if it follows the identities of a question. It is no identity, so members of earlier releases ignore it.</summary>
+    /// <summary>
+    /// The byte that follows the identities in a question to ask for advice too. It is no valid identity, so members of earlier releases ignore it.
+    /// </summary>
     public const byte AdviceWish = 0xFF;
 
     private const byte Version = 1;
 
-    // A longer answer needs a stream, and blocked TCP is one of the things that it reports.
+    // The most bytes of a report. A longer report would need a stream, and the report must also arrive when TCP is blocked.
     private const int MaxLength = 1000;
     private const int FindingOverhead = 5;
 
@@ -42,7 +44,7 @@ internal sealed record CheckupReport(
         Advice,
     }
 
-    /// <summary>What its checks that are only advice have found.</summary>
+    /// <summary>The findings of the checks that are only advice.</summary>
     public IReadOnlyList<CheckupFinding> Advice { get; init; } = [];
 
     /// <summary>Leaves out the advice unless the question asks for it, because the doctor of an earlier release would take it for a problem.</summary>
@@ -59,7 +61,9 @@ internal sealed record CheckupReport(
         return question is [AdviceWish, ..] ? this : this with { Advice = [] };
     }
 
-    /// <summary>The ids of the findings take precedence over their texts, earlier findings over later ones, and hints over advice.</summary>
+    /// <summary>
+    /// Encodes the report, and omits the texts that do not fit. All ids are kept. Earlier findings get room before later findings, and hints before advice.
+    /// </summary>
     public ReadOnlyMemory<byte> Encode()
     {
         var writer = new ContentWriter();

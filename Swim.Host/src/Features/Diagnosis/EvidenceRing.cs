@@ -9,7 +9,9 @@ namespace Swim.Host;
 /// and a pattern with the other fields, which it shares with the last piece of its kind if those fields are equal.
 /// </para>
 /// </summary>
-/// <param name="strangersShare">How many pieces about strangers stay when others need room.</param>
+/// <param name="strangersShare">
+/// The number of pieces about strangers, which are members that never answered a probe, above which those pieces are dropped first.
+/// </param>
 internal sealed class EvidenceRing(int capacity, int strangersShare)
 {
     // The pieces about members that never answered a probe. One packet can make up dozens of those (R18.4).
@@ -19,11 +21,11 @@ internal sealed class EvidenceRing(int capacity, int strangersShare)
     private readonly Dictionary<EvidenceKind, SwimEvidence> _patterns = [];
     private long _added;
 
-    /// <summary>The latest comes last.</summary>
+    /// <summary>Returns all pieces, the oldest first.</summary>
     public SwimEvidence[] Read() =>
         [.. _strangers.Concat(_others).OrderBy(piece => piece.Number).Select(piece => piece.Expand())];
 
-    /// <summary>Keeps a piece in place of the oldest one, or of the oldest about a stranger if those are too many.</summary>
+    /// <summary>Stores a piece. A full ring first drops its oldest piece, or its oldest piece about a stranger if strangers exceed their share.</summary>
     public void Add(SwimEvidence evidence)
     {
         if (_strangers.Count + _others.Count == capacity)

@@ -1,18 +1,18 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Names the addresses that were refused lately because they are outside the allowed networks (R18.6). Any host can cause that, so there
-/// is one hint with a few addresses. Its text changes, and is logged, at most once a minute.
+/// Gives a hint with the addresses that were refused lately because they are outside the allowed networks (R18.6). Any host can cause a refusal, so there is
+/// only one hint, with a few addresses. Its text changes, and is logged, at most once a minute.
 /// </summary>
 internal sealed class OutsiderHint(HostedMember member, HintBoard board) : Feature
 {
-    // Each role has its own room, so that a port scan cannot hide a seed.
+    // The most addresses that are kept for each role (sender, advertised address or seed), so that a port scan cannot hide a seed.
     private const int MaxOfRole = 3;
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(3);
 
-    // When each was refused last. A sender is known by its address alone, because each connection has another port.
+    // When each address was last refused. The key of a sender has no port, because each connection comes from another port.
     private readonly Dictionary<
         (OutsiderRole Role, UInt128 Address, int Port),
         (NodeIdentity Address, long At)

@@ -3,18 +3,18 @@ using System.Collections.Immutable;
 namespace Swim.Host;
 
 /// <summary>
-/// R22.5: remembers since when each member is silent that this one has known as active. A lease that begins later must count those members,
-/// because they may be running behind a partition.
+/// R22.5: remembers the silent members, which were active and are now Down without having left, and since when each is silent. A lease that begins later must
+/// count those members, because they may be running behind a partition.
 /// </summary>
 internal sealed class SilentMembers(HostedMember member) : Feature
 {
-    // A check that gets no answer takes about half as long.
+    // The least interval between two checks of one member's port. A check that gets no answer takes about half as long.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<NodeIdentity, long> _nextChecks = [];
     private volatile ImmutableDictionary<NodeIdentity, MemberSilence> _all = [];
 
-    /// <summary>Any thread may read it. A change makes a new object.</summary>
+    /// <summary>The silent members. Any thread may read the dictionary, because a change replaces it.</summary>
     public IReadOnlyDictionary<NodeIdentity, MemberSilence> All => _all;
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
@@ -31,8 +31,8 @@ internal sealed class SilentMembers(HostedMember member) : Feature
     }
 
     /// <summary>
-    /// Asks the machine of a silent member whether its port is closed. R20.11 examines only a process with which a channel was open, and a member
-    /// that has had no job yet may have none.
+    /// Asks the machine of a silent member whether the member's port is closed. This is needed because R20.11 examines only a process with which a message
+    /// channel was open, and a member that has had no job yet may have no channel.
     /// </summary>
     public void CheckPort(NodeIdentity process)
     {
@@ -58,7 +58,7 @@ internal sealed class SilentMembers(HostedMember member) : Feature
         }
     }
 
-    /// <summary>A member that was removed stays, because a removal can be refuted.</summary>
+    /// <summary>Forgets a process that is no longer silent. A member that an operator has removed is kept, because a removal can be refuted.</summary>
     private void ForgetUnlessSilent(NodeIdentity process, SwimSnapshot<NodeIdentity> snapshot)
     {
         if (snapshot.StandingOf(process) is not (Standing.Silent or Standing.Removed))

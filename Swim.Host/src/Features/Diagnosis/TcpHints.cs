@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Gives a hint about the member at which TCP is blocked. A member that can connect to few of the others blames itself, so that all
-/// members name the same one.
+/// Gives a hint about the member at which TCP is blocked. A member that cannot connect to most of its peers names itself, so that all members name the same
+/// member.
 /// </summary>
 internal sealed class TcpHints(HostedMember member, HintBoard board) : Feature
 {
@@ -10,7 +10,9 @@ internal sealed class TcpHints(HostedMember member, HintBoard board) : Feature
 
     private bool IsOwnFault => _blocked.Count > 1 && 2 * _blocked.Count > member.Snapshot.Members.Count;
 
-    /// <summary>Takes what the messenger has seen of TCP to a member (R20.14), and passes it on to the owner of the paths.</summary>
+    /// <summary>
+    /// Updates the hint from what the messenger has observed about TCP to a peer (R20.14), and passes the observation on to the member's table of paths.
+    /// </summary>
     public void Note(NodeIdentity other, TcpObservation sign)
     {
         var address = NodeIdentity.Unknown(other.EndPoint);

@@ -1,6 +1,8 @@
 namespace Swim.Host;
 
-/// <summary>Names a key whose version is far ahead of this member's clock, because the time of a write does not decide there (R17.6).</summary>
+/// <summary>
+/// Gives a hint about a key whose version is far ahead of this member's clock, because the later of two writes to that key may then lose (R17.6).
+/// </summary>
 internal sealed class VersionAheadHint(HostedMember member, HintBoard hints) : Feature
 {
     private const ulong FarAhead = 5 * TimeSpan.MicrosecondsPerMinute;

@@ -1,12 +1,12 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R13.5: reports a conflict if this member has to renew its identity again and again. The core reports only a quick fight. Two processes
-/// that reach the cluster now and then, as behind one ingress, displace each other more slowly.
+/// R13.5: reports an address conflict if this member has to renew its identity again and again. The core reports only renewals in quick succession. Two
+/// processes that reach the cluster only now and then, as behind one ingress, displace each other more slowly.
 /// </summary>
 internal sealed class Displacements(HostedMember member) : Feature
 {
-    // A start with a clock that is behind can take a renewal or two.
+    // The number of renewals within Window that means a conflict. A start with a clock that is behind can take a renewal or two.
     private const int ConflictCount = 4;
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
@@ -29,7 +29,7 @@ internal sealed class Displacements(HostedMember member) : Feature
             case SwimEventKind.Rejoined when _wasDefunct:
                 _wasDefunct = false;
                 break;
-            // Where a Down is final, each false suspicion causes a renewal too.
+            // With DownIsFinal, renewals are not counted, because each false suspicion causes a renewal too.
             case SwimEventKind.Rejoined when !member.Options.Config.DownIsFinal:
                 CountRenewal();
                 break;
@@ -38,7 +38,7 @@ internal sealed class Displacements(HostedMember member) : Feature
 
     public override void Tick()
     {
-        // A renewal leaps to just above the rival (R13.5).
+        // A renewal takes the generation just above that of the rival process (R13.5), so the rival's identity can be derived.
         var own = member.Identity;
         Log.AddressConflict(member.Logger, own, new NodeIdentity(own.EndPoint, own.Generation - 1));
         member.Notice(new Finding.Displaced());

@@ -7,7 +7,7 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class Namesakes(HostedMember member, string name) : Feature
 {
-    // In a deployment, a member and its successor have one name for a moment.
+    // How long two members may share a name before the warning. In a deployment, a member and its successor share a name for a short time.
     private static readonly TimeSpan UsualOverlap = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<NodeIdentity> _younger = [];

@@ -2,7 +2,9 @@ using System.Net;
 
 namespace Swim.Host;
 
-/// <summary>Joins through seeds that an operator names while the member runs. Each is asked until it answers or the time is over, and is not kept.</summary>
+/// <summary>
+/// Joins through seeds that an operator names while the member runs. Each seed is asked until it answers or the request times out, and is then forgotten.
+/// </summary>
 internal sealed class JoinRequests(HostedMember member) : Feature
 {
     public const int MaxSeeds = 64;
@@ -160,7 +162,9 @@ internal sealed class JoinRequests(HostedMember member) : Feature
         attempt.AskAt = member.Clock.After(RetryPeriod);
     }
 
-    /// <summary>Another address of the same name may still answer, so only a seed with one address fails at once.</summary>
+    /// <summary>
+    /// Records that an address has refused this member. Only a seed with a single address fails at once, because another address may still answer.
+    /// </summary>
     private void NoteRefusal(NodeIdentity source, string reason)
     {
         foreach (var attempt in Attempts.Where(one => one.Addresses?.Exists(source.HasSameAddress) == true))
@@ -219,15 +223,15 @@ internal sealed class JoinRequests(HostedMember member) : Feature
     {
         public SeedAddress Seed => seed;
 
-        /// <summary>Null until its name is resolved.</summary>
+        /// <summary>The addresses of the seed; null until its name is resolved.</summary>
         public List<NodeIdentity>? Addresses { get; set; }
 
         public long AskAt { get; set; }
 
-        /// <summary>Why one of its addresses has not let this member in.</summary>
+        /// <summary>Why one of the seed's addresses has not let this member in.</summary>
         public string? Refusal { get; set; }
 
-        /// <summary>Why it is not asked any more.</summary>
+        /// <summary>Why the seed is not asked any more.</summary>
         public string? Failure { get; set; }
     }
 }

@@ -1,10 +1,10 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Warns when two running clusters merge through the address of an earlier member. A member keeps asking such an address (R8.4), and an
-/// instance of another environment that has got it answers if both clusters have the same name and no key.
+/// Warns when two running clusters merge through the address of an earlier member. A member keeps contacting such an address (R8.4). If an instance of
+/// another environment now has the address, that instance answers, provided that both clusters have the same name and no key.
 /// </summary>
-/// <param name="isSeed">Returns whether an address is one of its seeds, through which a merge is wanted.</param>
+/// <param name="isSeed">Returns whether an address is one of this member's seeds. A merge through a seed is intended.</param>
 internal sealed class MergeWarning(HostedMember member, Func<NodeIdentity, bool> isSeed) : Feature
 {
     // A cluster learns of a newcomer within this time, so an unknown member that is older has run in another cluster.
@@ -59,7 +59,7 @@ internal sealed class MergeWarning(HostedMember member, Func<NodeIdentity, bool>
         }
     }
 
-    /// <summary>A generation is the time of a process's start, in microseconds (R12.12).</summary>
+    /// <summary>Whether a process started more than <see cref="SpreadTime"/> ago. Its generation is its start time in microseconds (R12.12).</summary>
     private bool HasRunLong(NodeIdentity process) =>
         process.Generation + SpreadTime.TotalMicroseconds < member.Clock.Generation;
 }

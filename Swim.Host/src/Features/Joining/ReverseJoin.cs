@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R16.4: a member that has just started joins through an older member that announces itself, instead of letting that one in.
+/// R16.4: makes a member that has just started join through an older member that announces itself, instead of accepting the older member as a newcomer.
 /// <para>
 /// The others find a seed that has restarted by sending it an Announce. If the seed became Active by that packet, it would count as
 /// the founder of the cluster: it would not sync at once, and a later sync would deliver the events of the last minute, which its
@@ -10,7 +10,7 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class ReverseJoin(HostedMember member) : Feature
 {
-    // If the other member does not answer so many attempts, this one lets it in after all.
+    // The most attempts to join through the older member. After that, this member accepts the older member's Announce as usual.
     private const int MaxAttempts = 3;
 
     // Members that started within a second of each other are equally old, because their clocks differ.

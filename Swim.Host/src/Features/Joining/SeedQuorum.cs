@@ -1,11 +1,11 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R25.4: finds out when a strict member has met more than half of the instances that its seeds stand for. A seed may be the address of a load
-/// balancer or of an instance that has been replaced, so another member can count in its place. But no member counts for a seed whose own
-/// member does not answer. And once any seed is known to be a member's own address, only strict members of this service count for others.
+/// R25.4: detects when a strict member, which has <c>StrictGuarantees</c>, has met more than half of the instances that its seeds stand for. A seed may be
+/// the address of a load balancer or of a replaced instance, so another member can count in a seed's place. But a seed has no substitute if its own member
+/// does not answer. And once any seed is known to be a member's own address, only strict members of this service can be substitutes.
 /// <para>
-/// A member counts only when it has answered a probe. One whose packets merely arrive here may hold a lease that this member cannot learn of.
+/// A peer counts only when it has answered a probe. A peer whose packets merely arrive here may hold a lease that this member cannot learn of.
 /// </para>
 /// </summary>
 internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
@@ -18,7 +18,7 @@ internal sealed class SeedQuorum(HostedMember member, Joiner joiner) : Feature
     {
         var isNew = !_isReached && probe.RoundTrip is not null && _answered.Add(probe.Target);
 
-        // The member may have started after the last lookup. It would then count in place of a seed, although it is a further one.
+        // The seeds are looked up again, because the peer may have started after the last lookup. It would otherwise count in place of another seed.
         if (isNew && !joiner.IsSeed(probe.Target))
         {
             member.Notice(new Finding.SeedsWanted());

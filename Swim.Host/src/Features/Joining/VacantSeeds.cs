@@ -1,12 +1,12 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Finds out that this member is the first instance, so that it does not wait for <see cref="SwimNodeOptions.AloneAfter"/>. The machine
-/// of every seed must report that its port is closed. Silence proves nothing, because a cluster may run behind it.
+/// Detects that this member is the first instance, so that it need not wait for <see cref="SwimNodeOptions.AloneAfter"/>. The machine of every seed must
+/// report that the seed's port is closed. Silence proves nothing, because a cluster may be running behind a network fault.
 /// </summary>
 internal sealed class VacantSeeds : Feature
 {
-    // Each check opens a socket for each seed.
+    // With more seeds than this, no check is made, because a check opens a socket for each seed.
     private const int MaxChecked = 64;
 
     // Instances that start together get this long to open their ports. It is also the time between two checks.
@@ -16,7 +16,7 @@ internal sealed class VacantSeeds : Feature
     private readonly HashSet<NodeIdentity> _heard = [];
     private long _checksUntil;
 
-    // Null while a provider or a name has given no endpoints, so that there may be further seeds.
+    // The seeds to check; null while a provider or a name has given no endpoints, because there may then be further seeds.
     private IReadOnlyList<NodeIdentity>? _seeds;
 
     public VacantSeeds(HostedMember member)
@@ -28,7 +28,7 @@ internal sealed class VacantSeeds : Feature
 
     private bool IsChecking => _member.Clock.Now < _checksUntil;
 
-    /// <summary>A seed that has sent anything runs, even if it refuses this member. But one that has left only finishes its requests.</summary>
+    /// <summary>Whether any seed runs. A seed that has sent anything runs, even if it refuses this member. A seed that has left does not count.</summary>
     private bool IsAnySeedRunning => _heard.Any(seed => !IsDroppedAsOwn(seed) && !HasLeft(seed));
 
     public override void Noticed(Finding finding)
@@ -47,7 +47,9 @@ internal sealed class VacantSeeds : Feature
         }
     }
 
-    /// <summary>R16.13: a seed that is this member itself has counted as running until now, so the other seeds have not been checked yet.</summary>
+    /// <summary>
+    /// R16.13: restarts the checks when a seed turns out to be this member itself. That seed has counted as running, so the other seeds are still unchecked.
+    /// </summary>
     public override void LifeChanged(Life before, Life after)
     {
         if (

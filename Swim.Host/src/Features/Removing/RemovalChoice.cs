@@ -11,7 +11,7 @@ internal static class RemovalChoice
     {
         var isMeant = Matcher(snapshot, member);
 
-        // A process that replaces a lost one often has its name. Only the lost one can be meant then.
+        // A process that replaces a lost process often has the same name. The operator can then only mean the lost process.
         var matching = snapshot.MembershipState.Where(record => isMeant(record.Identity)).ToList();
         var gone = matching.FindAll(record => !record.IsActive);
         var awaited = gone.FindAll(record => !record.HasLeft && !snapshot.IsRemoved(record.Identity));

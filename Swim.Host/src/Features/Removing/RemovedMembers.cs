@@ -1,12 +1,13 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R23.1: publishes the removals that an operator makes at this member, and follows those of all members. It raises
-/// <see cref="SwimEventKind.MemberRemoved"/> when a removal begins to hold here, by which the other features stop waiting (R23.2).
+/// R23.1: publishes the removals that an operator makes at this member, and applies the removals of all members. A removal states that a Down member will not
+/// return. When a removal takes effect here, this class raises <see cref="SwimEventKind.MemberRemoved"/>, so that the other features stop waiting for the
+/// removed member (R23.2).
 /// </summary>
 internal sealed class RemovedMembers(HostedMember member) : Feature
 {
-    // The addresses and the keys to look at in the next tick, because news comes in the middle of a step.
+    // The members and the keys to review in the next tick. The review is deferred, because changes are reported in the middle of a step of the core.
     private readonly HashSet<NodeIdentity> _changedMembers = [];
     private readonly HashSet<string> _changedKeys = [];
 
@@ -19,7 +20,7 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     /// <exception cref="InvalidOperationException">The member is this one, or is active.</exception>
     public NodeIdentity Remove(string nameOrAddress)
     {
-        // R25.3: a strict member may wait for a process that has left unheard, was replaced at its address, or is forgotten.
+        // R25.3: a strict member may still wait for a process whose leave it missed, that was replaced at its address, or that is forgotten.
         if (
             member.Options.StrictGuarantees
             && NodeIdentity.TryParse(nameOrAddress, out var former)
@@ -85,7 +86,7 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     {
         if (!MemberRemovals.CoverProcess(member.Snapshot, process))
         {
-            // A member that has missed the leave holds the process Down, and may know any of its incarnations.
+            // A member that has missed the leave regards the process as Down, and may know any of its incarnations.
             var hasLeft = member.Snapshot.StandingOf(process) == Standing.Left;
             Publish(new MemberRemoval(process, hasLeft ? ushort.MaxValue : (ushort)0));
         }
@@ -100,7 +101,10 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
         member.Instance.SetState(key, MemberRemovals.Encode(others.Append(removal)), member.Runtime);
     }
 
-    /// <summary>A full key is left alone, and so is another removal at the same address. Two members would replace each other's without end.</summary>
+    /// <summary>
+    /// Publishes this member's removals again if a concurrent write of the key has dropped them. A full key and another removal at the same address are left
+    /// alone, because two members would otherwise overwrite each other forever.
+    /// </summary>
     private void RestoreOwn(string key)
     {
         foreach (var removal in _own.Values.Where(one => MemberRemovals.KeyOf(one.Identity) == key).ToList())
@@ -123,8 +127,8 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     }
 
     /// <summary>
-    /// R25.3: a strict member that is running withdraws its own removal. A higher incarnation refutes it only for the members that have a record, so
-    /// it would hold again for a newcomer, or when another process takes the address.
+    /// R25.3: withdraws a removal of this member itself, if this member is strict. A higher incarnation refutes the removal only at members that have this
+    /// member's record, so the removal would apply again at a newcomer, or when another process takes the address.
     /// </summary>
     private void WithdrawIfAboutSelf(string key)
     {
@@ -147,8 +151,9 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     }
 
     /// <summary>
-    /// A member that was cut off can have missed the whole life of the removed process, and still wait for an earlier one at its address. Syncs
-    /// carry no Down records, so the removal stands in for that record. A generation from the future may be mistyped, and would lock the address out.
+    /// Records a removed process as Down in place of an earlier, silent process at its address. A member that was cut off can have missed the whole life of
+    /// the removed process, and would keep waiting for the earlier process, because syncs carry no Down records. A generation from the future is ignored,
+    /// because it may be mistyped and would lock the address out.
     /// </summary>
     private void ReplacePredecessor(MemberRemoval removal)
     {

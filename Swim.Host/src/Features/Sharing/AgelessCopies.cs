@@ -1,11 +1,11 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.11: brings an event that fits into a datagram only without its age to a member that no stream leads to.
+/// R17.11: delivers an event that fits into a datagram only without its age to a peer that cannot be reached over a stream.
 /// <para>
-/// Gossip names such an event by a notice, so that its content comes over a stream together with its age. The sender cannot tell whether that
-/// has worked, so a whole copy without the age follows a moment later. A member that has fetched the event ignores the copy. The copy
-/// counts as new at its receiver, so it goes only to a member that this member knew before the publication.
+/// Gossip carries only a notice of such an event, which is the event without its content. The receiver then fetches the content and the age over a stream.
+/// The sender cannot tell whether the fetch has worked, so it sends a whole copy without the age shortly afterwards. A peer that has fetched the event
+/// ignores the copy. Any other peer takes the copy for a new event, so the copy goes only to peers that this member knew before the publication.
 /// </para>
 /// </summary>
 /// <param name="send">Sends an item as gossip does, unless the item is too long for a datagram.</param>
@@ -14,15 +14,15 @@ internal sealed class AgelessCopies(HostedMember member, Action<NodeIdentity, Sh
 {
     private const int MaxWaiting = 4096;
 
-    // A request over a new stream takes less.
+    // The delay between the notice and the copy. A fetch over a new stream takes less time.
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(250);
 
-    // The receiver of a copy passes the event on with an age that is too low by at most this time.
+    // Older events get no copy. So the receiver of a copy passes the event on with an age that is too low by at most this time.
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);
 
     private readonly Queue<(long At, NodeIdentity To, SharedItem<NodeIdentity> Notice)> _waiting = [];
 
-    // It has at least the members that have come up within MaxAge.
+    // The members that have come up lately, including all that came up within MaxAge.
     private readonly Queue<(long At, NodeIdentity Member)> _newcomers = [];
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>The signature of an incarnation.</summary>
-/// <param name="Incarnation">The incarnation that it reached.</param>
-/// <param name="Bytes">Its signature; null if the incarnation was heard without a valid one before the key of the member.</param>
+/// <param name="Incarnation">The incarnation that the member has reached.</param>
+/// <param name="Bytes">The signature; null if the incarnation arrived without a valid signature before the member's public key was known.</param>
 internal readonly record struct Signature(NodeIdentity Identity, ushort Incarnation, byte[]? Bytes);
 
 /// <summary>
@@ -11,7 +11,7 @@ internal readonly record struct Signature(NodeIdentity Identity, ushort Incarnat
 /// </summary>
 internal sealed class EarlySignatures
 {
-    /// <summary>A limit is needed because a packet can name identities that never become members.</summary>
+    /// <summary>The most signatures that are kept. A limit is needed because a packet can name identities that never become members.</summary>
     internal const int Capacity = 4096;
 
     private readonly Dictionary<NodeIdentity, Signature> _signatures = [];

@@ -10,10 +10,10 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
     : ISeedProvider,
         IAsyncDisposable
 {
-    // A new address or a leave is noticed within this time. It is also the wait after a failure, which doubles from then on.
+    // The interval at which a new address or a leave is checked for. It is also the first backoff after a failure, which then doubles.
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(500);
 
-    // It is shorter than the default of AloneAfter, so a member knows of the failure before it would act alone.
+    // The timeout for one write and read of the table. It is below the default of AloneAfter, so a member knows of a failure before it would act alone.
     private static readonly TimeSpan RoundTimeout = TimeSpan.FromSeconds(15);
 
     private readonly SeedDatabase _database = new(source, options);
@@ -34,7 +34,7 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
     /// <summary>The name of this machine in the table.</summary>
     public string Machine { get; init; } = Environment.MachineName;
 
-    /// <summary>Begins to register the member. Its address is known only now, because it may have taken a free port.</summary>
+    /// <summary>Begins to register the member. The member's address is known only now, because the system may have chosen its port.</summary>
     public void Start(SwimNode node)
     {
         var nodeOptions = node.Options;
@@ -188,7 +188,9 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
         SeedsChanged?.Invoke(this, EventArgs.Empty);
     }
 
-    /// <summary>Only a crash leaves a row behind, and a start follows it. So one cleanup at each start keeps the table small.</summary>
+    /// <summary>
+    /// Deletes the expired rows, once per start. That keeps the table small, because only a crash leaves a row behind, and a start follows a crash.
+    /// </summary>
     private async Task TidyOnceAsync(SeedRegistration own, CancellationToken cancellationToken)
     {
         if (!_hasTidied)
@@ -198,7 +200,7 @@ internal sealed class DatabaseSeedProvider(DbDataSource source, DatabaseSeedOpti
         }
     }
 
-    /// <summary>It is tried once and does not throw for an error of the database, because the row expires anyway.</summary>
+    /// <summary>Tries once to delete this member's row. An error of the database is ignored, because the row expires anyway.</summary>
     private async Task RemoveOwnRowAsync(CancellationToken cancellationToken)
     {
         if (_written is { } written)

@@ -5,7 +5,7 @@ using static Swim.Host.Bounds;
 
 namespace Swim.Host;
 
-/// <summary>What the table of seeds and that of the witness have in common.</summary>
+/// <summary>Helpers that the table of seeds and the table of the witness share.</summary>
 internal static class Databases
 {
     // PostgreSQL cuts off longer names.

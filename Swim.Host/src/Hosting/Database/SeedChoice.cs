@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Swim.Host;
 
-/// <summary>The key of a member's own row. It has the machine, because a loopback address stands for another process on each.</summary>
+/// <summary>The key of a member's own row. The key includes the machine, because a loopback address means another process on each machine.</summary>
 internal sealed record SeedRegistration(string Cluster, IPEndPoint EndPoint, string Machine);
 
 /// <summary>A row of the table of seeds, as it was read.</summary>
@@ -11,9 +11,9 @@ internal sealed record SeedRow(string Address, string Machine, bool IsExpired);
 /// <summary>
 /// Decides which rows of the table are the seeds of a member. It does no I/O.
 /// <para>
-/// Each member writes its row before it reads, so of any two members at least one sees the other. The very first sees only itself, which
-/// would let it act alone at once. It therefore reads again for a short time, in which the instances that started with it register. After an
-/// outage of the database the rows of a running cluster are expired or missing, so then it waits until all have had their turn to renew.
+/// Each member writes its row before it reads, so of any two members at least one sees the other. The very first member sees only itself, and would act alone
+/// at once. It therefore keeps reading for a short time, in which instances that started with it can register. After an outage of the database, the rows of a
+/// running cluster are expired or missing, so the member then waits until all members have had time to renew their rows.
 /// </para>
 /// </summary>
 internal sealed class SeedChoice(TimeSpan renewPeriod)
@@ -27,22 +27,22 @@ internal sealed class SeedChoice(TimeSpan renewPeriod)
     private bool _wasFirst;
 
     /// <summary>
-    /// Why this member cannot reach instances that were there before it; null if it may. Both advertise loopback addresses, on different
-    /// machines.
+    /// The error text if this member and an earlier instance on another machine both advertise loopback addresses, and so cannot reach each other; otherwise
+    /// null.
     /// </summary>
     public string? Misconfiguration { get; private set; }
 
-    /// <summary>The database could not be used.</summary>
+    /// <summary>Records that the database could not be used, so that the member waits longer before it concludes that it is alone.</summary>
     public void Failed()
     {
         _hasFailed = true;
         _aloneSince = null;
     }
 
-    /// <summary>The seeds, which include this member; null if it is too early to say that there is no other.</summary>
+    /// <summary>Returns the seeds, which include this member; null if it is too early to conclude that no other instance exists.</summary>
     /// <param name="own">The row that this member has just written.</param>
-    /// <param name="rows">The rows that it has read after that.</param>
-    /// <param name="now">The time since any fixed moment.</param>
+    /// <param name="rows">The rows that this member has read after that write.</param>
+    /// <param name="now">The current time, measured from any fixed start.</param>
     public List<SeedAddress>? Choose(SeedRegistration own, IReadOnlyList<SeedRow> rows, TimeSpan now)
     {
         var isOnLoopback = IPAddress.IsLoopback(own.EndPoint.Address);
@@ -81,7 +81,7 @@ internal sealed class SeedChoice(TimeSpan renewPeriod)
         return seeds;
     }
 
-    /// <summary>Null for a row that no member has written. A name is refused too, so the table cannot cause lookups.</summary>
+    /// <summary>Parses the address of a row; null if it is invalid. A host name counts as invalid, so that the table cannot cause DNS lookups.</summary>
     private static SeedAddress? Parse(string address)
     {
         try

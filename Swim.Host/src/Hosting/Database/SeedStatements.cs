@@ -8,7 +8,7 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
 {
-    /// <summary>A member reads only so many rows, the most recently renewed ones, so that its work does not grow with the cluster.</summary>
+    /// <summary>The most rows that a member reads, the most recently renewed first, so that its work does not grow with the cluster.</summary>
     public const int MaxRows = 32;
 
     private const string OwnRow = "cluster_name = @cluster AND address = @address AND machine = @machine";
@@ -24,7 +24,9 @@ internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
             )
             """;
 
-    /// <summary>MySQL and SQL Server may find a row whose cluster name has another case, so they write the name too.</summary>
+    /// <summary>
+    /// Inserts or renews a member's row. MySQL and SQL Server may match a row whose cluster name has another case, so their statements update the name too.
+    /// </summary>
     public string Register =>
         kind switch
         {

@@ -26,7 +26,7 @@ public sealed class SwimTestCluster
 
     internal TestClusterMembers Members { get; } = new();
 
-    /// <summary>Null without a fake clock.</summary>
+    /// <summary>Advances the fake clock; null if the cluster has no fake clock.</summary>
     internal TestTime? Time { get; private init; }
 
     /// <summary>
@@ -54,7 +54,7 @@ public sealed class SwimTestCluster
                 : new OperationCanceledException(TestMember.ClockAdvice, error, error.CancellationToken);
         }
 
-        // The real time passes by itself.
+        // Without a fake clock, this wait is skipped, because the joins end without anything advancing the time.
         bool HaveJoined() => Time is null || Members.Running.TrueForAll(one => one.Node!.Life.HasState);
     }
 

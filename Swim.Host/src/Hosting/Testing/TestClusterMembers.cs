@@ -8,11 +8,11 @@ internal sealed class TestClusterMembers
 {
     private readonly Lock _lock = new();
 
-    // By the name that was given to AddSwim, so that two members of one host stay apart.
+    // The encryption keys, by the name that was given to AddSwim, so that two members of one host stay apart.
     private readonly Dictionary<string, SwimKey> _keys = [];
     private volatile ImmutableList<TestMember> _started = [];
 
-    // A member without an entry is on the side 0.
+    // The side of the split for each member. A member without an entry is on side 0.
     private volatile ImmutableDictionary<IPEndPoint, int> _sides = [];
 
     public TestTraffic Traffic { get; } = new();
@@ -26,7 +26,7 @@ internal sealed class TestClusterMembers
     public List<TestMember> Running =>
         [.. _started.Where(one => one.Node is { Completion.IsCompleted: false, Snapshot.HasLeft: false })];
 
-    /// <summary>Whether each running member knows exactly those on its side, with their present metadata.</summary>
+    /// <summary>Whether each running member knows exactly the members on its side of the split, with their current metadata.</summary>
     public bool IsFormed =>
         Running.TrueForAll(member =>
             (member.Node!.Snapshot, PeersOf(member)) is var (snapshot, peers)
@@ -64,7 +64,7 @@ internal sealed class TestClusterMembers
             };
             var node = start(own);
 
-            // The system may have given it the port of a member that has ended.
+            // The system may have given the new member the port of a member that has ended, whose side must not carry over.
             _sides = _sides.Remove(node.LocalEndPoint);
             member.Seeds = [.. others.Where(other => CanMeet(member.Name, node, other.Node!))];
             member.Node = node;
@@ -91,19 +91,23 @@ internal sealed class TestClusterMembers
         }
     }
 
-    /// <param name="one">Null for a member that is just starting.</param>
+    /// <param name="one">The endpoint of a member; null for a member that is just starting.</param>
     /// <param name="other">Any endpoint.</param>
     public bool AreSeparated(IPEndPoint? one, IPEndPoint other) =>
         _sides is { IsEmpty: false } sides
         && (one is null ? 0 : sides.GetValueOrDefault(one)) != sides.GetValueOrDefault(other);
 
-    /// <summary>Whether this snapshot of a member has the present metadata of each running member that it is sure to meet.</summary>
+    /// <summary>
+    /// Whether a member's snapshot has the current metadata of each peer that the member is sure to meet, because one of the two is a seed of the other.
+    /// </summary>
     public bool KnowsAllThatItMeets(TestMember member, SwimSnapshot<NodeIdentity> snapshot) =>
         PeersOf(member)
             .Where(peer => member.Seeds.Contains(peer) || peer.Seeds.Contains(member))
             .All(peer => Knows(snapshot, peer.Node!));
 
-    /// <summary>All test hosts read the same settings and run on one machine, so they would have the same name.</summary>
+    /// <summary>
+    /// Returns the wanted name, with a number if the name is taken. All test hosts read the same settings on one machine, so their names would be equal.
+    /// </summary>
     private static string FreeName(string wanted, List<TestMember> others) =>
         Enumerable
             .Range(1, others.Count + 1)
@@ -112,7 +116,7 @@ internal sealed class TestClusterMembers
 
     private static bool Knows(SwimSnapshot<NodeIdentity> observer, SwimNode peer)
     {
-        // The offer comes first, because the snapshot must be one that has it.
+        // The peer's offer is checked before its snapshot is read, so that the snapshot includes the offer.
         if (!peer.HasPublishedOffer)
         {
             return false;
@@ -126,7 +130,7 @@ internal sealed class TestClusterMembers
             && published.Span.SequenceEqual(received.Span);
     }
 
-    /// <summary>A test may change the isolation in order to keep its hosts apart.</summary>
+    /// <summary>Whether the options of these nodes let them meet. A test may change the isolated options in order to keep its hosts apart.</summary>
     private bool CanMeet(string name, params SwimNode[] nodes) =>
         nodes.All(node =>
             node.Options

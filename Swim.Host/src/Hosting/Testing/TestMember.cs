@@ -16,7 +16,7 @@ internal sealed class TestMember(
     Func<CancellationToken, Task> crash
 ) : ITestHost
 {
-    /// <summary>What a user must know whose member waits for a clock that nothing advances.</summary>
+    /// <summary>The advice for a user whose member waits for a clock that nothing advances.</summary>
     public const string ClockAdvice =
         "This test host has its own TimeProvider, and Swim uses that clock too. While it stands still, members may not meet, and no job begins. Create the test cluster as new SwimTestCluster { AdvanceClock = clock.Advance }, and let time pass with its AdvanceAsync.";
 
@@ -30,15 +30,15 @@ internal sealed class TestMember(
 
     public TestTraffic Traffic => all.Traffic;
 
-    /// <summary>Null until it has started.</summary>
+    /// <summary>The node of the member; null until the member has started.</summary>
     public SwimNode? Node { get; set; }
 
-    /// <summary>Whether its clock stood still while it started, and the test cluster cannot advance that clock.</summary>
+    /// <summary>Whether the member's clock stood still during its start, and the test cluster cannot advance that clock.</summary>
     public bool HasStoppedClock { get; private set; }
 
     public bool HasCrashed { get; private set; }
 
-    /// <summary>The members that were its seeds, and that its options let it meet.</summary>
+    /// <summary>The members that were this member's seeds, if the options of both let them meet.</summary>
     public TestMember[] Seeds { get; set; } = [];
 
     public SwimNode Start(SwimNodeOptions options, NodeStarter start)
@@ -105,7 +105,10 @@ internal sealed class TestMember(
 
     public bool IsSeparatedFrom(IPEndPoint other) => all.AreSeparated(Node?.LocalEndPoint, other);
 
-    /// <summary>With a clock that stands still, a member that has begun to wait would never look again.</summary>
+    /// <summary>
+    /// Whether the snapshot has all hosts that the member is sure to meet. With a stopped clock it is true at once, because a waiting member would never
+    /// check again.
+    /// </summary>
     public bool KnowsAllHosts(SwimSnapshot<NodeIdentity> snapshot) =>
         Node is not null && (HasStoppedClock || all.KnowsAllThatItMeets(this, snapshot));
 
@@ -120,7 +123,9 @@ internal sealed class TestMember(
             ? new KnownNames(node.Snapshot).Describe(node.Identity)
             : "a host that has not started";
 
-    /// <summary>A clock that has moved since the start is advanced by the test itself.</summary>
+    /// <summary>
+    /// Warns once if the member needs time and its clock has not moved since the start. A clock that has moved is advanced by the test itself.
+    /// </summary>
     private void AdviseOfClock()
     {
         if (!_needsTime || !_lacksAdvice)

@@ -8,21 +8,22 @@ namespace Swim.Host;
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore never makes a wait handle.")]
 internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> advance)
 {
-    // Most steps end within so many looks. A longer wait sleeps, so that it leaves the processors to the members.
+    // The number of idle checks that are made without sleeping, which is enough for most steps. A longer wait sleeps, to leave the processors to the members.
     private const int QuickLooks = 200;
 
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(1);
 
-    // Heartbeats and the renewals of leases have periods of a second.
+    // The longest step of the clock. Heartbeats and the renewals of leases have intervals of a second.
     private static readonly TimeSpan LongestStep = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan ShortStep = TimeSpan.FromMilliseconds(62.5);
     private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(2);
 
-    // A request may need this much real time for its first compilation, and a fake minute would pass meanwhile.
+    // The real time that a task gets to end before the clock moves. A request may need this long for its first compilation.
     private static readonly TimeSpan TaskTimeout = TimeSpan.FromSeconds(2);
 
-    // Only a test that is about to fail waits this long, so it can allow for a very busy machine.
+    // The real time that a task gets after the fake time has reached its limit. Only a test that is about to fail waits so long, so this allows for a busy
+    // machine.
     private static readonly TimeSpan FinalTimeout = TimeSpan.FromSeconds(5);
 
     // A clock that gains this much within one step makes timers due faster than the members can serve them.
@@ -35,7 +36,10 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
 
     public PendingWork Pending { get; } = new();
 
-    /// <summary>A member takes a timer that is later than its <c>ProbeRtt</c> for a sign that its process runs late (R14.4).</summary>
+    /// <summary>
+    /// The length of the next step. It is at most <c>ProbeRtt</c>, because a member takes a timer that is later than that for a sign of a slow process
+    /// (R14.4).
+    /// </summary>
     public TimeSpan Step =>
         members
             .Nodes.Select(node => node.Options.Config.ProbeRtt)
@@ -44,8 +48,8 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
             .Min();
 
     /// <summary>
-    /// A failing probe needs the timers of several members in their order, because the Nack of a helper must come before the prober gives up
-    /// (R14.12). So each step then ends at the next timer. Otherwise that would only cost real time.
+    /// Whether any member gets no answer from a peer, so that a probe may fail. Each step then ends at the next timer, because the Nack of a helper must come
+    /// before the prober gives up (R14.12). At other times, such short steps would only cost real time.
     /// </summary>
     private bool MayProbeFail =>
         members.Nodes.Any(node =>
@@ -78,7 +82,9 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
         }
     }
 
-    /// <summary>Needless steps would change what the test sees, for example by ending the window of a rate limit.</summary>
+    /// <summary>
+    /// Advances the clock only while the task needs it, because needless steps would change what the test sees, as by ending the window of a rate limit.
+    /// </summary>
     private async Task StepUntilAsync(Task task, TimeSpan limit, CancellationToken cancellationToken)
     {
         var waitingSince = TimeProvider.System.GetTimestamp();
@@ -100,7 +106,7 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
 
         async Task<bool> TryContinueAsync()
         {
-            // Only a wait that outlasts the work of the members needs time.
+            // Only a wait that is still open after the members have become idle needs the clock to move.
             var waits = members.Waits.Open.FindAll(wait => wait.IsBrief || wait.Task == task);
             await SettleAsync(cancellationToken).ConfigureAwait(false);
             var needsTime = waits.Exists(wait => !wait.Task.IsCompleted);
@@ -132,7 +138,7 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
         }
     }
 
-    /// <summary>Takes one step of at most that time, and returns its length.</summary>
+    /// <summary>Advances the clock by one step of at most the given time, and returns the length of the step.</summary>
     private TimeSpan Advance(TimeSpan most)
     {
         var step = TimeSpan.FromTicks(Math.Min(most.Ticks, Step.Ticks));
@@ -156,13 +162,13 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
         return step;
     }
 
-    /// <summary>A timer counts whole milliseconds.</summary>
+    /// <summary>Returns the time until a node's next timer, rounded up, because timers count whole milliseconds.</summary>
     private static TimeSpan TimeUntilTimer(SwimNode node) =>
         TimeSpan.FromMilliseconds(
             Math.Clamp(Math.Ceiling(node.TestControls.SleepTime.TotalMilliseconds), 1, int.MaxValue)
         );
 
-    /// <summary>A second reading tells such a clock from one that the test has moved meanwhile.</summary>
+    /// <summary>Throws if the clock advances quickly by itself. A second reading tells such a clock from a clock that the test has moved meanwhile.</summary>
     private static void ThrowIfRunaway(TimeProvider clock, DateTimeOffset began)
     {
         var now = clock.GetUtcNow();
@@ -175,7 +181,9 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
         }
     }
 
-    /// <summary>It needs two idle looks in a row, because work can pass to a thread that one look has already seen.</summary>
+    /// <summary>
+    /// Waits until the members are idle in two checks in a row. One check is not enough, because work can pass to a thread that the check has already seen.
+    /// </summary>
     private async Task SettleAsync(CancellationToken cancellationToken)
     {
         DateTimeOffset? began = null;

@@ -28,7 +28,7 @@ internal sealed class TestWaits
             ? $"Still waiting: {string.Join("; ", open.Select(wait => $"{wait.What} at {wait.Member}").Distinct().Order(StringComparer.Ordinal))}."
             : "Nothing waits in Swim, so the task waits for something of the application, or needs a higher limit.";
 
-    /// <summary>Runs a call that advances the clock. The clock may stand still during that call, and the test has not forgotten it.</summary>
+    /// <summary>Runs a call that advances the clock. No wait counts as stuck meanwhile, because the test has evidently not forgotten the clock.</summary>
     public async Task WhileAdvancingAsync(Func<Task> advance)
     {
         Interlocked.Increment(ref _advances);
@@ -43,7 +43,7 @@ internal sealed class TestWaits
         }
     }
 
-    /// <summary>Keeps a wait until it has ended, and has its member warn if the test seems to await it without advancing the clock.</summary>
+    /// <summary>Tracks a wait until it has ended, and makes its member warn if the test seems to await it without advancing the clock.</summary>
     public async Task FollowAsync(TestWait wait, TimeProvider clock)
     {
         lock (_lock)
@@ -64,7 +64,10 @@ internal sealed class TestWaits
         }
     }
 
-    /// <summary>A wait that may last belongs to a background service if it outlasts a move of the clock.</summary>
+    /// <summary>
+    /// Whether the clock stands still during a wait. A wait that is not brief is checked only once: if it outlasts a move of the clock, a background service
+    /// owns it.
+    /// </summary>
     private async Task<bool> IsStuckAsync(TestWait wait, TimeProvider clock)
     {
         do
