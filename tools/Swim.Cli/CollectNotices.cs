@@ -83,7 +83,7 @@ public sealed class CollectNotices : Microsoft.Build.Utilities.Task
     private static string NameOf(ITaskItem asset) =>
         $"{asset.GetMetadata("NuGetPackageId")} {asset.GetMetadata("NuGetPackageVersion")}";
 
-    /// <summary>Both NuGet's cache and the SDK keep a package in a folder that is named after its version.</summary>
+    /// <summary>Returns the folder of an asset's package. Both NuGet's cache and the SDK name that folder after the package's version.</summary>
     private static string FolderOf(ITaskItem asset)
     {
         var folder = Directory.GetParent(asset.ItemSpec);

@@ -16,7 +16,7 @@ module ControlToken =
         | null
         | "" -> None
         | text ->
-            // A file gives it a line end, and swim keygen a comment.
+            // A token from a file may end with a line break, and the output of swim keygen ends with a comment.
             let token = text.Split(" #").[0].Trim().TrimStart '\uFEFF'
 
             if token.Length < 16 || Seq.exists (fun letter -> letter <= ' ' || letter > '~') token then
@@ -32,11 +32,11 @@ module RequestHeaders =
     [<Literal>]
     let private Variable = "SWIM_HEADERS"
 
-    /// Says how to pass them.
+    /// The sentence that tells the user how to pass the headers.
     let advice: string =
         $"set {Variable} to what your application accepts, such as 'Authorization: Bearer TOKEN' or 'Cookie: NAME=VALUE'"
 
-    /// The names and values, one header in each line. Fails with exit code 2 if a line is none, without printing the secret in it.
+    /// Reads the names and values, one header per line. Fails with exit code 2 if a line is malformed, without printing the line, which may be secret.
     let read () : (string * string) list =
         let isVisible (letter: char) : bool = letter >= ' ' && letter <= '~'
         let isOfName (letter: char) : bool = Char.IsAsciiLetterOrDigit letter || letter = '-' || letter = '_'

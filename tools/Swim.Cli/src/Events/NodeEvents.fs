@@ -15,7 +15,7 @@ type NodeEvent =
         Previous: NodeIdentity option
         /// None for a difference that was found after events were lost.
         Cause: ChangeCause option
-        /// The active members right after this event. A snapshot may be ahead of it: one packet can cause many.
+        /// The active members right after this event. A snapshot may be ahead of the event, because one packet can cause many events.
         Active: ImmutableHashSet<NodeIdentity>
         Connection: ConnectionState
     }
@@ -54,7 +54,7 @@ module NodeEvents =
             for added in now.Except active do
                 difference SwimEventKind.MemberUp added now
 
-            // The member itself became known, or alone, while no event was read.
+            // The node itself gained its first peer, or lost its last peer, while events were missed.
             if active.IsEmpty && not now.IsEmpty then
                 difference SwimEventKind.Active snapshot.Identity now
             elif now.IsEmpty && not active.IsEmpty then
@@ -107,7 +107,7 @@ module NodeEvents =
         | SwimEventKind.Defunct -> true
         | _ -> false
 
-    /// A snapshot may already reflect the events that follow it. An event that repeats one of its differences is
+    /// Applies one event to a reader. A snapshot may already reflect the events that follow it. An event that repeats one of the snapshot's differences is
     /// dropped, because the reader would otherwise be told twice that a member is up.
     let private advance
         (reader: Reader)

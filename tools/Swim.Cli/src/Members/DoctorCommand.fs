@@ -17,7 +17,8 @@ module DoctorCommand =
     let private countOf (count: int) (noun: string) : string =
         if count = 1 then $"1 {noun}" else $"{count} {noun}s"
 
-    /// No member knows of an instance that has never joined, so only the caller can miss it, or know that a member that is down was replaced.
+    /// Returns the problems, adjusted to the expected number of members. Too few members are a problem, because no member knows of an instance that has never
+    /// joined. With enough members, a member that is down is no problem, because it was replaced.
     let private problemsOf (expected: int option) (view: DoctorView) : ProblemView[] =
         match expected with
         | Some count when view.Members < count ->
@@ -33,7 +34,7 @@ module DoctorCommand =
             |> Seq.toArray
         | None -> Seq.toArray view.Problems
 
-    /// A pipeline that is to fail on warnings must not pass because the agent is too old to collect them.
+    /// Returns the warnings. With `failsOnWarnings`, an agent that is too old to collect warnings causes a warning, so that a pipeline does not pass.
     let private warningsOf (failsOnWarnings: bool) (view: DoctorView) : ProblemView[] =
         match view.Warnings with
         | null when failsOnWarnings ->
@@ -106,7 +107,7 @@ module DoctorCommand =
             else
                 Prose.print $"not ready, with {warned}"
 
-    /// Has the cluster checked, and returns the exit code.
+    /// Asks the agent to check the cluster, prints the result, and returns the exit code.
     let runAsync (arguments: ParseResults<DoctorArgument>) (stop: CancellationToken) : Task<int> =
         task {
             let expected = arguments.TryGetResult DoctorArgument.Members

@@ -14,12 +14,12 @@ open Swim.Cli.Members
 type private PageQuery =
     {
         Name: string
-        /// The tables that its JSON has even if no member uses the feature.
+        /// The tables that the JSON output has even if no member uses the feature.
         Tables: string list
-        /// What is printed then. Without it, that is an error.
+        /// The text to print if no member uses the feature. With `None`, an unused page is an error.
         Unused: string option
         LookUp: string option
-        /// How the user gives that text to the command.
+        /// The argument by which the user gives `LookUp`, as the advice below a shortened table names it.
         Narrowing: string
         /// The only table that is printed as text, if the others do not answer the question.
         Only: string option
@@ -43,7 +43,7 @@ module PageCommands =
             IsJson = isJson
         }
 
-    /// The JSON for scripts has the rows of each table under its name, and nothing about their display.
+    /// Returns the JSON for scripts, which has the rows of each table under the table's name, and nothing about their display.
     let private json (known: string list) (page: JsonElement) : string =
         let tables =
             [ for table in PageField.items "tables" page -> PageField.text "name" table, table ]
@@ -92,7 +92,7 @@ module PageCommands =
         else
             ExitCode.success
 
-    /// Text is for people, so a page may shorten its lists. The JSON has them whole.
+    /// Returns the query parameter that lets a page shorten its lists in text output. JSON output has the whole lists.
     let private briefParameter (isJson: bool) : string = if isJson then "brief=false" else "brief=true"
 
     let private showAsync (agent: string option) (query: PageQuery) (stop: CancellationToken) : Task<int> =

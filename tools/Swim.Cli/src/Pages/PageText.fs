@@ -47,7 +47,7 @@ module PageField =
 [<RequireQualifiedAccess>]
 module PageText =
 
-    /// A table after the first is cut after so many rows, so that the troubles stay on the screen.
+    /// The most rows that each table after the first shows, so that the troubles stay on the screen.
     let private laterRows = 10
 
     let private membersNamed = 3
@@ -99,7 +99,7 @@ module PageText =
         | "share", JsonValueKind.Number -> figure (100.0 * value.GetDouble()) + "%"
         | _ -> PageField.itemsOf value |> List.map _.ToString() |> String.concat ", "
 
-    /// Buttons and time lines have no form in text. The JSON has their values.
+    /// Returns the columns that text can show. Buttons and timelines are left out, and only the JSON has their values.
     let private columnsOf (table: JsonElement) : JsonElement list =
         PageField.items "columns" table
         |> List.filter (fun column ->
@@ -143,7 +143,7 @@ module PageText =
             let omitted = PageField.count "omitted" table
             let missing = rows.Length - shown.Length + omitted
 
-            // The JSON lacks the omitted rows too.
+            // The advice names --json only if the page has omitted no rows, because the JSON lacks those rows too.
             let advice = if omitted = 0 then ", or type --json" else ""
 
             [

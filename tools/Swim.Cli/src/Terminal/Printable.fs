@@ -2,7 +2,7 @@ namespace Swim.Cli
 
 open Swim.Host
 
-/// Texts that other members wrote, in a terminal.
+/// Makes texts from other members safe to print in a terminal.
 [<RequireQualifiedAccess>]
 module Printable =
 

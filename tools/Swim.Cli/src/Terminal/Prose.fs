@@ -4,8 +4,8 @@ open System
 open System.Text.RegularExpressions
 open Spectre.Console
 
-/// Sentences for a terminal, which would otherwise break a line in the middle of a word. A pipe or a file gets each
-/// sentence on one line, so that grep finds it.
+/// Wraps sentences between words, because a terminal would break a line in the middle of a word. A pipe or a file gets each sentence on one line, so that
+/// grep finds it.
 [<RequireQualifiedAccess>]
 module Prose =
 
@@ -56,7 +56,7 @@ module Prose =
             |> List.mapi (fun index line -> if index = 0 then line else String(' ', indent) + line)
         | _ -> [ text ]
 
-    /// Wraps each line of a text. What continues a line is indented by two columns more than the line, if that is indented.
+    /// Wraps each line of a text. The continuation of an indented line is indented by two more columns.
     let private wrapAll (width: int option) (text: string) : string =
         let wrap (line: string) =
             let indent = line.Length - line.TrimStart(' ').Length

@@ -7,14 +7,13 @@ open System.Text.RegularExpressions
 [<RequireQualifiedAccess>]
 module TextTable =
 
-    /// A text to sort rows by, ordinally: the numbers in it are ordered by their value. Not by a culture, as small
-    /// containers have none.
+    /// Returns a key for sorting rows ordinally, in which numbers are ordered by their value. It uses no culture, because small container images have none.
     let sortKey (text: string) : string =
         Regex.Replace(text, @"\d+", fun digits -> digits.Value.PadLeft(20, '0'))
 
     let private gap = "  "
 
-    /// With less room than this, the last column is easier to read below its row.
+    /// The least width in which the last column wraps. With less room, the column is easier to read below its row.
     let private minWrappedWidth = 24
 
     let private withoutEmptyColumns (rows: string list list) : string list list =

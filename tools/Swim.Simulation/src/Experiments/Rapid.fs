@@ -4,7 +4,7 @@ open System
 open Swim
 
 /// Two faults after the Rapid paper (Suresh and others, USENIX ATC 2018), in which three members have a bad network in
-/// one direction only. A failure detector may then remove healthy members, or never come to rest.
+/// one direction only. A failure detector may then remove healthy members, or never stabilize.
 [<RequireQualifiedAccess>]
 module internal Rapid =
 

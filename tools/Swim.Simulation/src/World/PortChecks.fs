@@ -4,12 +4,13 @@ open Swim
 open Swim.Core
 
 /// Does what a host with fast crash detection does (R14.12). After a failed probe it sends a datagram to the target's port, and tells the member
-/// if that machine answers that the port is closed. The network may lose both. Unlike Linux, a machine here answers every such datagram.
+/// if that machine answers that the port is closed. The network may lose the datagram or the answer. Unlike Linux, a machine here always answers.
 [<Sealed>]
 type internal PortChecks<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
     (scheme: IdentityScheme<'Id>, network: Network, timeline: Timeline<'Id>) =
 
-    /// The event belongs to the process that checks, and names the member whose port it checks.
+    /// Schedules the arrival of a check's datagram or of its answer, unless the network has lost it. The event belongs to the checking process, and names the
+    /// member whose port is checked.
     let carry (kind: ScheduledEventKind) (node: Node<'Id>) (target: int) (fate: Fate) : unit =
         if fate.Copies > 0 then
             timeline.Schedule(
@@ -39,7 +40,7 @@ type internal PortChecks<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
             member _.ConfigChanged _ = ()
         }
 
-    /// The datagram of a check has reached the machine of its target.
+    /// Handles a check's datagram at the target's machine, which reports a closed port if the target has ended and the machine is not lost.
     member _.Arrive(node: Node<'Id>, target: Node<'Id>) : unit =
         if not (target.IsRunning || target.IsLost) then
             carry
@@ -48,7 +49,7 @@ type internal PortChecks<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>
                 target.Number
                 (network.Send(target.Number, node.Number))
 
-    /// The answer has come back.
+    /// Tells the checking member that the target's port is closed, unless the checking member is stalled.
     member _.Report(node: Node<'Id>, target: int) : unit =
         match MemberTable.tryFind node.Rules.Identities (scheme.Identity target 0) node.State.Members with
         | ValueSome known when not (isStalled node) -> node.Handle(PortReportedClosed known.Identity)
