@@ -27,7 +27,7 @@ public sealed class SwimFocaJsonConverterFactory : JsonConverterFactory
     {
         ArgumentNullException.ThrowIfNull(options);
 
-        // The program's own resolver may be a generated one, which lacks the fields.
+        // The program's own resolver may be a generated resolver, which has no metadata for FocaFields.
         var inner = new JsonSerializerOptions(options)
         {
             TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, FocaJson.Default),
