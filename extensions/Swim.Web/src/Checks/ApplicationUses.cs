@@ -6,15 +6,15 @@ using System.Reflection.PortableExecutable;
 namespace Swim.Web.Checks;
 
 /// <summary>
-/// The methods that an assembly of the application calls. They show a feature that is used without having been added. A placeholder
-/// service that throws would do that too, but would break programs that ask the container whether the feature is there.
+/// Lists the methods that an assembly of the application calls, so that a check can find a feature that is used without having been added. A
+/// placeholder service that throws would find that mistake too, but would break programs that ask the container whether the feature is registered.
 /// </summary>
 internal sealed class ApplicationUses
 {
     private readonly HashSet<string> _types = [];
     private readonly HashSet<string> _methods = [];
 
-    /// <summary>An application in a single file or in native code has no file to read, and so refers to nothing.</summary>
+    /// <summary>Reads the assembly's file. A single-file or native application has no such file, so no calls are found.</summary>
     [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = "An empty location is handled.")]
     public ApplicationUses(Assembly? assembly)
     {
@@ -38,7 +38,10 @@ internal sealed class ApplicationUses
         }
     }
 
-    /// <summary>A reference to the type alone shows nothing, because the compiler also writes one for an unused alias or static using.</summary>
+    /// <summary>
+    /// Whether the assembly calls a method of the type. A reference to the type alone does not count, because the compiler also writes such a
+    /// reference for an unused alias or static using.
+    /// </summary>
     public bool CallsMethodOf(Type type) => _types.Contains(type.FullName!);
 
     public bool Calls(string method) => _methods.Contains(method);

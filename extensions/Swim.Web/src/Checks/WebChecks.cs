@@ -6,10 +6,10 @@ using Swim.Web.RateLimiting;
 
 namespace Swim.Web.Checks;
 
-/// <summary>Names the calls that a web application needs and has not made. Swim.Host finds this class by its name.</summary>
+/// <summary>Reports the setup calls that a web application needs and has not made. Swim.Host finds this class by its name.</summary>
 internal sealed class WebChecks : IApplicationChecks
 {
-    /// <summary>The checks wait for the start, because only then does the member know its seeds and the acknowledged checks.</summary>
+    /// <summary>Runs the checks once the application has started, because only then does the member know its seeds and the acknowledged checks.</summary>
     public void Attach(
         IServiceProvider services,
         IEnumerable<ServiceDescriptor> registrations,
@@ -34,7 +34,10 @@ internal sealed class WebChecks : IApplicationChecks
         }
     }
 
-    /// <summary>An application that has the call, and has not made it, has turned the feature off on purpose.</summary>
+    /// <summary>
+    /// Returns a warning if the application uses the feature without having added it; otherwise null. An application whose code contains the Add
+    /// call, but has not run that call, has turned the feature off on purpose.
+    /// </summary>
     private static string? FindMissingPresence(WebFeatures application) =>
         !application.Has<ISwimPresence>()
         && Array.Exists(

@@ -19,8 +19,8 @@ namespace Swim.Web.Checks;
 /// <summary>
 /// Finds the features of an application that need more than a load balancer to work on several instances.
 /// <para>
-/// It reads registrations and assemblies, and never creates a service, options or endpoints of the application. Their code may depend on data
-/// that arrives after the start, and ASP.NET Core would keep its early result or exception for all requests.
+/// This class reads registrations and assemblies, and never creates a service, options or endpoints of the application. The code that creates those
+/// may depend on data that arrives after the start, and ASP.NET Core would cache an early result or exception for all requests.
 /// </para>
 /// </summary>
 internal sealed class WebFeatures(IServiceProvider services, IEnumerable<ServiceDescriptor> registrations)
@@ -36,7 +36,10 @@ internal sealed class WebFeatures(IServiceProvider services, IEnumerable<Service
     public bool Satisfies(ProductionCheck check) =>
         services.GetServices<SatisfiedCheck>().Any(one => one.Check == check);
 
-    /// <summary>The registration of Data Protection says nothing, because AddAuthentication and AddMvc also make it for an API with JWTs.</summary>
+    /// <summary>
+    /// Names the features that use Data Protection. The registration of Data Protection alone proves no use, because AddAuthentication and AddMvc
+    /// also register it for an API with JWTs.
+    /// </summary>
     public IEnumerable<string> UsersOfDataProtection()
     {
         if (registrations.Select(one => one.ServiceType).Distinct().Any(IssuesTickets))
@@ -110,7 +113,10 @@ internal sealed class WebFeatures(IServiceProvider services, IEnumerable<Service
         return Array.Find(AppDomain.CurrentDomain.GetAssemblies(), one => one.GetName().Name == name);
     }
 
-    /// <summary>These are cookies and Identity's bearer tokens. A policy scheme has the same interface, but only chooses another scheme.</summary>
+    /// <summary>
+    /// Whether an authentication handler issues tickets with the application's Data Protection keys, as those of cookies and of Identity's bearer
+    /// tokens do. A policy scheme has the same interface, but only chooses another scheme.
+    /// </summary>
     private bool IssuesTickets(Type handler) =>
         typeof(IAuthenticationSignInHandler).IsAssignableFrom(handler)
         && handler != typeof(PolicySchemeHandler)
