@@ -7,9 +7,9 @@ using Microsoft.Extensions.Options;
 namespace Swim.Web.DataProtection;
 
 /// <summary>The names under which an application protects its data, with and without Swim.</summary>
-/// <param name="Own">The name whose instances share a ring.</param>
+/// <param name="Own">The name in use. Instances with the same name share a key ring.</param>
 /// <param name="Default">The name that Swim gives an application that sets none.</param>
-/// <param name="ContentRoot">The name that ASP.NET Core gives it; null if the application has its own discriminator.</param>
+/// <param name="ContentRoot">The name that ASP.NET Core gives an application that sets none; null if the application has its own discriminator.</param>
 /// <param name="IsChosen">Whether the application has set its name, even if that equals the default.</param>
 internal sealed record ApplicationNames(string Own, string Default, string? ContentRoot, bool IsChosen)
 {
@@ -30,7 +30,7 @@ internal sealed record ApplicationNames(string Own, string Default, string? Cont
     }
 }
 
-/// <summary>Gives an application that sets no name that of its host, which is usually that of its assembly.</summary>
+/// <summary>Provides the name of an application that sets none: the host's application name, which is usually the name of the assembly.</summary>
 internal sealed class DefaultName(IServiceProvider services) : IApplicationDiscriminator
 {
     public string Discriminator { get; } = new(Of(services).AsSpan().Trim());
@@ -38,6 +38,9 @@ internal sealed class DefaultName(IServiceProvider services) : IApplicationDiscr
     public static string Of(IServiceProvider services) =>
         services.GetService<IHostEnvironment>()?.ApplicationName is { Length: > 0 } name ? name : "default";
 
-    /// <summary>The options do not tell who has set their name. Only this class has this copy of the text, so its identity does.</summary>
+    /// <summary>
+    /// Whether a name came from this class. The options do not record who set their name, so this method compares references: only this class creates
+    /// this string object.
+    /// </summary>
     public bool Is(string? name) => ReferenceEquals(name, Discriminator);
 }

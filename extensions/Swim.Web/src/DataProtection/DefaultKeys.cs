@@ -7,11 +7,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Takes the keys from the place that ASP.NET Core uses if an application sets no repository. All applications of a user share that place,
-/// and only their names keep them apart. So the copies never protect anything, and revocations there do not reach the ring's own keys.
+/// Copies keys into the key ring from the place that ASP.NET Core uses if an application sets no repository. All applications of a user share that
+/// place, and only their names keep them apart. So the copied keys are only used to unprotect, and a revocation in that place does not affect the
+/// ring's own keys.
 /// </summary>
 /// <param name="store">Gets the copies.</param>
-/// <param name="formerName">The name that the application had without Swim; null if that is its name now.</param>
+/// <param name="formerName">The name that the application had without Swim; null if the name has not changed.</param>
 /// <param name="encryptor">What protects the application's keys, if anything does.</param>
 /// <param name="logger">The log of the key ring.</param>
 internal sealed class DefaultKeys(
@@ -24,16 +25,19 @@ internal sealed class DefaultKeys(
     /// <summary>The setting with which a platform such as Azure Container Apps provides the keys.</summary>
     public const string ReadOnlySetting = "ReadOnlyDataProtectionKeyDirectory";
 
-    // This is enough for 25 years, and leaves the ring room for its own keys.
+    // The most keys that are imported. This is enough for 25 years, and leaves the ring room for its own keys.
     private const int MaxKeys = 100;
 
-    /// <summary>It only logs a failure, because an application that never used these keys must still start.</summary>
+    /// <summary>
+    /// Imports the keys if the application has asked for that, or has no key directory. A failure is only logged, because an application that never
+    /// used these keys must still start.
+    /// </summary>
     /// <param name="readOnlyDirectory">The value of <see cref="ReadOnlySetting"/>.</param>
     /// <param name="isRequested">Whether the application has called <c>ImportDefaultKeysToSwim</c>.</param>
     /// <param name="isDevelopment">Whether the application runs on a developer's machine, where the import needs no warning.</param>
     public void Import(string? readOnlyDirectory, bool isRequested, bool isDevelopment)
     {
-        // A directory of its own may be all that keeps this deployment apart from another one under the same account and name.
+        // A separate key directory may be all that keeps this deployment apart from another deployment with the same account and name.
         var mayTake = isRequested || store.DirectoryName is null;
 
         if (!mayTake && store.Replica.Entries.Length > 0)
@@ -130,5 +134,5 @@ internal sealed class DefaultKeys(
     }
 }
 
-/// <summary>Is in the container if the application has called <c>ImportDefaultKeysToSwim</c>.</summary>
+/// <summary>A marker that is in the container if the application has called <c>ImportDefaultKeysToSwim</c>.</summary>
 internal sealed class DefaultKeysRequest;

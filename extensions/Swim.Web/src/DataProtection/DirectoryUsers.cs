@@ -1,8 +1,8 @@
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Notes in a key directory which deployments protect under Swim's default name. ASP.NET Core kept them apart by their folders, and that
-/// name does not. The notes are in a folder of their own, which no repository reads.
+/// Records which deployments use a key directory under Swim's default application name, in small files called notes. ASP.NET Core's default name kept
+/// deployments apart by their folders, and Swim's does not. The notes are in a subfolder that no repository reads.
 /// </summary>
 /// <param name="directory">The key directory.</param>
 /// <param name="name">The default name of the application.</param>
@@ -14,14 +14,17 @@ internal sealed class DirectoryUsers(string directory, string name, string deplo
     private readonly string _folder = Path.Combine(directory, "swim-users");
     private readonly string _prefix = KeyRingEntry.HashOf(name);
 
-    // The folder can change with each release, so its note counts only while an instance keeps it open.
+    // The open note of this instance's folder. That note is valid only while it is open, because the folder can change with each release.
     private FileStream? _running;
 
     private string DeploymentNote => Path.Combine(_folder, $"{_prefix}-{KeyRingEntry.HashOf(deployment)}");
 
     private string FolderNote => Path.Combine(_folder, $"{_prefix}.{KeyRingEntry.HashOf(contentRoot)}");
 
-    /// <summary>Adds the notes of this deployment, or removes the lasting one. A directory that cannot be written is reported when keys are saved.</summary>
+    /// <summary>
+    /// Writes the notes of this deployment and this folder, or deletes the deployment's note if the default name is not in use. Failures are ignored,
+    /// because a directory that cannot be written is reported when keys are saved.
+    /// </summary>
     public void Note(bool usesName)
     {
         try
@@ -53,7 +56,7 @@ internal sealed class DirectoryUsers(string directory, string name, string deplo
 
     public void Dispose() => _running?.Dispose();
 
-    /// <summary>It removes a note that is not open.</summary>
+    /// <summary>Returns whether a process holds a note open, and deletes the note otherwise.</summary>
     private static bool IsOpen(string note)
     {
         try

@@ -3,10 +3,11 @@ using Microsoft.AspNetCore.DataProtection.Repositories;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Keeps the ring in step with a repository that the application sets beside it, such as Redis, while instances without Swim still use that.
+/// Synchronizes the key ring with a second repository that the application has set, such as Redis, while instances without Swim still use that
+/// repository.
 /// <para>
-/// Data Protection fails on a key that is stored twice, and a list in Redis does not prevent that. So a new key is stored there before it
-/// enters the ring, and only the instance that <see cref="KeyMirror"/> chooses adds the other keys.
+/// Data Protection fails on a key that is stored twice, and a list in Redis does not prevent duplicates. So a new key is stored in the repository
+/// before it enters the ring, and only the instance that <see cref="KeyMirror"/> chooses writes the other keys.
 /// </para>
 /// </summary>
 internal sealed class FormerRepository(
@@ -20,7 +21,7 @@ internal sealed class FormerRepository(
 
     private readonly Lock _lock = new();
 
-    // The names of its entries at the last reading; null before the first.
+    // The names of the entries that the repository is known to have; null until the repository has been read.
     private volatile HashSet<string>? _stored;
 
     public string Name => repository.GetType().Name;
@@ -37,19 +38,25 @@ internal sealed class FormerRepository(
         }
     }
 
-    /// <summary>Takes in what the ring lacks, and by choice writes what the repository lacks. It blocks, and only reports a failure.</summary>
+    /// <summary>
+    /// Adds the repository's entries to the ring and, if asked to, writes the entries that the repository lacks. The call blocks, and reports a
+    /// failure instead of throwing.
+    /// </summary>
     public Task SyncAsync(bool writes)
     {
         Sync(writes);
         return Task.CompletedTask;
     }
 
-    /// <summary>Stores what this instance has just made. A revocation must take effect in any case, so only a key makes it throw.</summary>
+    /// <summary>
+    /// Stores entries that this instance has just created. A failure throws only if the entries include a key, because a revocation must take effect
+    /// in any case.
+    /// </summary>
     public void Save(KeyRingEntry[] entries)
     {
         var hasKey = Array.Exists(entries, entry => entry.Kind == EntryKind.Key);
 
-        // The repository may have a usable key, and its users would not expect another.
+        // The unread repository may already have a usable key, and the instances without Swim would not expect a second key.
         if (hasKey && _stored is null)
         {
             throw new InvalidOperationException(
@@ -71,7 +78,10 @@ internal sealed class FormerRepository(
         }
     }
 
-    /// <summary>Other repositories know no deletions, so they get a revocation in its place. Keys come last, as in a directory.</summary>
+    /// <summary>
+    /// Returns the entries to write to the repository. A deletion becomes a revocation, because other repositories have no deletions. Keys come last,
+    /// so that a crash leaves no key without its revocation.
+    /// </summary>
     private static List<KeyRingEntry> Missing(KeyRingEntry[] entries, HashSet<string> stored) =>
         [
             .. entries

@@ -16,7 +16,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
 {
     private const string DeletionExtension = ".deleted";
 
-    // UTF-8 has at most three bytes for a character.
+    // The size of the largest file that can be the exact text of an entry. UTF-8 has at most three bytes for a character.
     private const int MaxEntryBytes = 3 * KeyRingEntry.MaxLength;
 
     private bool _hasSkippedKey;
@@ -88,10 +88,10 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
             entry.Kind is EntryKind.Key or EntryKind.Revocation && deleted.Contains(entry.KeyId);
     }
 
-    /// <summary>Returns null for a file that can be skipped.</summary>
+    /// <summary>Reads the entry in a file. Returns null for a file that can be skipped.</summary>
     private static KeyRingEntry? ReadFile(FileInfo file)
     {
-        // A file of this class has the exact text of its entry. Any other is indented, and that white space does not count.
+        // A file that this class wrote has the exact text of its entry. Other files are indented, and their white space is no part of the entry.
         var text = file.Length <= MaxEntryBytes ? File.ReadAllText(file.FullName) : null;
 
         if (KeyRingEntry.Parse(text) is { } exact && exact.Xml == text)
@@ -134,7 +134,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
             }
             catch (FileNotFoundException) when (!File.Exists(file.FullName))
             {
-                // Another instance with the same directory has deleted the key. It has written the deletion before that.
+                // Another instance with the same directory has deleted the key. That instance wrote the deletion file first.
                 continue;
             }
 
@@ -157,7 +157,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         }
         catch (IOException) when (File.Exists(Path.Combine(FullName, $"{entry.Name}.xml")))
         {
-            // Usually another instance with the same directory has written it first. Otherwise a skipped file has the name.
+            // Usually another instance with the same directory has written the entry first. Otherwise a skipped file has the same name.
             if (!Read().Exists(stored => stored.Entry.Name == entry.Name))
             {
                 Create($"{entry.Name}-{KeyRingEntry.HashOf(entry.Xml)}.xml", entry.Xml);
@@ -165,7 +165,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         }
     }
 
-    /// <summary>The file appears whole or not at all, and only its owner may read it.</summary>
+    /// <summary>Creates a file atomically. On Unix, only the file's owner may read it.</summary>
     private void Create(string name, string text)
     {
         var temporary = Path.Combine(FullName, $"{Guid.NewGuid():N}.tmp");

@@ -11,7 +11,7 @@ internal static class KeyElements
     public static IEnumerable<XElement> PlainSecretsOf(XElement key) =>
         key.Descendants().Where(one => one.Attribute(Schema + "requiresEncryption")?.Value == "true");
 
-    /// <summary>Dates a key so that it still unprotects, and no release chooses it to protect.</summary>
+    /// <summary>Changes the dates of a key so that the key still unprotects data, but no release chooses it to protect new data.</summary>
     public static void Retire(XElement key)
     {
         // The day allows for an instance whose clock is behind.

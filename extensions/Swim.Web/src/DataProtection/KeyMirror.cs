@@ -3,13 +3,13 @@ using Swim.Host;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Decides when a <see cref="FormerRepository"/> is read and written. The instances that have one subscribe to a topic, which carries no
-/// messages and only tells them which is the oldest. That one writes.
+/// Decides when a <see cref="FormerRepository"/> is read and written. The instances that have such a repository subscribe to a topic without
+/// messages, only to learn which of them is the oldest. Only the oldest instance writes the ring's missing entries.
 /// </summary>
 internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replica, FormerRepository former)
     : Extension(effects)
 {
-    // Instances that start together need a moment to learn of each other.
+    // The delay before the writer is chosen, because instances that start together need time to learn of each other.
     private static readonly TimeSpan MeetingTime = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
@@ -23,7 +23,9 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
     private bool _isSyncing;
     private bool _isStopped;
 
-    /// <summary>Completes when this instance has first written to the repository, or has left that to an older one. Any thread may read it.</summary>
+    /// <summary>
+    /// Completes when this instance has first tried to write to the repository, or has left the writing to an older instance. Any thread may read it.
+    /// </summary>
     public Task FirstCopy => _firstCopy.Task;
 
     public static KeyMirror Attach(
@@ -95,7 +97,7 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
         }
     }
 
-    /// <summary>A sync that fails is repeated after the period.</summary>
+    /// <summary>Begins to sync the repository. A sync that fails is repeated after <see cref="Period"/>.</summary>
     private void Sync(bool writes)
     {
         var version = replica.Version;

@@ -91,7 +91,7 @@ internal sealed class KeyRingChecks(
         }
     }
 
-    /// <summary>The task never ends, and is collected with the ring.</summary>
+    /// <summary>Checks the keys after each change of the ring. The task never ends, and is garbage-collected with the ring.</summary>
     private async Task WatchKeysAsync(bool hasEncryptor)
     {
         while (true)
@@ -120,7 +120,10 @@ internal sealed class KeyRingChecks(
         );
     }
 
-    /// <summary>The key is not encrypted here, because after a restart its maker would get it back in a form that it cannot read.</summary>
+    /// <summary>
+    /// Warns of a key that is stored unencrypted, or clears the warning. This instance does not encrypt the key, because the instance that created
+    /// the key would get it back after a restart, in a form that it cannot read.
+    /// </summary>
     private void ReportPlain(KeyRingEntry? key) =>
         member.Checks.Set(
             ProductionCheck.LoginKeysPlain,

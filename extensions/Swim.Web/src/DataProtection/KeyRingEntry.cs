@@ -12,7 +12,7 @@ internal enum EntryKind
     Revocation,
     RevocationOfAll,
 
-    /// <summary>Records that a key was deleted, so that an instance that was away cannot bring it back.</summary>
+    /// <summary>Records that a key was deleted, so that an instance that missed the deletion cannot bring the key back.</summary>
     Deletion,
 
     /// <summary>An element that Data Protection does not know today. It is shared unchanged.</summary>
@@ -27,10 +27,13 @@ internal sealed class KeyRingEntry
 {
     public const int MaxLength = 64 * 1024;
 
-    /// <summary>A key has about ten levels. Other repositories indent each level, so a deep element would take far more than its length.</summary>
+    /// <summary>
+    /// The deepest XML nesting that an entry may have; a key has about ten levels. The limit exists because other repositories indent each level, so
+    /// a deep element would take far more space than its length.
+    /// </summary>
     public const int MaxDepth = 32;
 
-    /// <summary>The attribute of a key that has its <see cref="FormerName"/>.</summary>
+    /// <summary>The name of the XML attribute that holds a key's <see cref="FormerName"/>.</summary>
     public const string FormerNameAttribute = "swimFormerName";
 
     private KeyRingEntry(EntryKind kind, string name, string xml)
@@ -42,7 +45,7 @@ internal sealed class KeyRingEntry
 
     public EntryKind Kind { get; }
 
-    /// <summary>For keys and revocations, this is also the file name that <c>PersistKeysToFileSystem</c> uses.</summary>
+    /// <summary>The entry's name in the ring. For keys and revocations, <c>PersistKeysToFileSystem</c> uses the same name for the file.</summary>
     public string Name { get; }
 
     public string Xml { get; }
@@ -113,7 +116,7 @@ internal sealed class KeyRingEntry
         }
     }
 
-    /// <summary>The keys among some entries that none of the others revokes.</summary>
+    /// <summary>Returns the keys among the entries that no other entry revokes.</summary>
     public static IEnumerable<KeyRingEntry> ValidKeys(IReadOnlyCollection<KeyRingEntry> entries)
     {
         var revoked = entries
@@ -126,7 +129,7 @@ internal sealed class KeyRingEntry
         );
     }
 
-    /// <summary>The date before which some entries revoke all keys.</summary>
+    /// <summary>Returns the date before which all keys are revoked; the earliest possible date if no entry revokes all keys.</summary>
     public static DateTimeOffset RevokedBefore(IEnumerable<KeyRingEntry> entries) =>
         entries
             .Where(one => one.Kind == EntryKind.RevocationOfAll)

@@ -4,11 +4,12 @@ using Swim.Host;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Exchanges entries with the other instances of the application. It exists only once the rule of transport has been checked.
+/// Exchanges key ring entries with the other instances of the application. It is created only if the <see cref="TransportRule"/> allows that.
 /// <para>
-/// An exchange is a series of calls in which both sides name what they have, and send what the other lacks, until their rings are equal.
-/// Each instance repeats it with every other one until that has succeeded for its current ring. A process never forgets an entry, so this
-/// one rule covers new keys, newcomers, lost messages and healed partitions, and a cluster whose ring does not change sends nothing.
+/// An exchange is a series of calls in which both sides name the entries that they have, and send those that the other side lacks, until their rings
+/// are equal. The peer has then confirmed that version of the ring. Each instance runs exchanges with every peer until the peer has confirmed the
+/// current version. A process never forgets an entry, so this one rule covers new keys, newcomers, lost messages and healed partitions, and a cluster
+/// whose ring does not change sends nothing.
 /// </para>
 /// </summary>
 internal sealed class KeyRingExchange(
@@ -20,12 +21,12 @@ internal sealed class KeyRingExchange(
     Action ended
 )
 {
-    // A full ring of usual keys takes about ten calls.
+    // The most calls in one exchange. A full ring of usual keys takes about ten calls.
     private const int MaxCalls = 2_000;
 
     private const long RetryAfter = TimeSpan.TicksPerSecond;
 
-    // A crashed instance fails calls until it is declared down, which is no problem of the key ring.
+    // How long calls to a peer must fail before a problem is reported, because calls to a crashed instance fail until it is declared down.
     private const long ReportAfter = 30 * TimeSpan.TicksPerSecond;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
@@ -40,7 +41,7 @@ internal sealed class KeyRingExchange(
     /// <summary>Whether another instance has confirmed the current ring.</summary>
     public bool IsConfirmed => _peers.All.Any(peer => peer.ConfirmedVersion == store.Replica.Version);
 
-    /// <summary>Whether this instance has a key, and also all that some other instance had.</summary>
+    /// <summary>Whether this instance has a key, and has finished an exchange with at least one other instance.</summary>
     public bool HasKeysOfOthers =>
         store.Replica.KeyCount > 0 && _peers.All.Any(peer => peer.ConfirmedVersion is not null);
 
@@ -54,8 +55,8 @@ internal sealed class KeyRingExchange(
     public void BeginDue() => Begin(peer => effects.Now.Ticks >= peer.RetryAt);
 
     /// <summary>Begins the exchanges that are due, and repeats the failed ones at once.</summary>
-    /// <param name="evenIfConfirmed">Whether to ask also the instances that have the current ring, because they may have more by now.</param>
-    /// <returns>Tells whether each of these instances has confirmed the current ring, or has failed to.</returns>
+    /// <param name="evenIfConfirmed">Whether to ask also the instances that have confirmed the current ring, because they may have new entries by now.</param>
+    /// <returns>A function that tells whether each of these instances has confirmed the current ring, or has failed to.</returns>
     public Func<bool> Share(bool evenIfConfirmed = false)
     {
         var version = store.Replica.Version;
@@ -67,7 +68,7 @@ internal sealed class KeyRingExchange(
             !peer.IsRunning || (peer.Ends > ends && peer.Version >= version);
     }
 
-    /// <summary>Takes the entries of a call, and replies with those that the caller lacks.</summary>
+    /// <summary>Adds the entries of a call to the ring, and replies with the entries that the caller lacks.</summary>
     public void Answer(SwimMessage message)
     {
         if (!rule.Allows(message.Sender.EndPoint.Address))
@@ -87,7 +88,10 @@ internal sealed class KeyRingExchange(
     /// <summary>Forgets the instances that are gone, and notes the new ones.</summary>
     public void UpdatePeers() => _peers.Update(effects.Topic.Receivers);
 
-    /// <summary>A running exchange needs no second one beside it, because it ends only when it has carried the current ring.</summary>
+    /// <summary>
+    /// Begins an exchange with each peer that is due or whose last exchange was for an older ring. A peer with a running exchange is skipped, because
+    /// that exchange succeeds only when it has carried the current ring.
+    /// </summary>
     private void Begin(Func<Peer, bool> isDue)
     {
         UpdatePeers();
@@ -151,7 +155,7 @@ internal sealed class KeyRingExchange(
         var isStuck =
             step.Call.Names.SequenceEqual(call.Names) && step.TheirNames?.SequenceEqual(theirNames) == true;
 
-        // The other instance saves only what a call names, so an entry that both have got since then needs a further call.
+        // The peer waits only until the entries that a call names are saved, so an entry that both sides got after that call needs a further call.
         var hasNamedAll = !call.Names.Except(step.Call.Names).Except(added.Select(one => one.Name)).Any();
 
         if (hasNamedAll && call.Entries.Length == 0 && !theirNames.Except(call.Names).Any())
@@ -173,8 +177,8 @@ internal sealed class KeyRingExchange(
     }
 
     /// <summary>
-    /// Adds the entries of a message, and continues when all that the sender names are saved, so that a confirmed entry survives a crash.
-    /// It is not enough to wait for the new ones, because another exchange may have brought an entry a moment earlier.
+    /// Adds the entries of a message, and calls back when all entries that the sender names are saved, so that a confirmed entry survives a crash.
+    /// Waiting for the new entries alone is not enough, because another exchange may just have added an entry that is not saved yet.
     /// </summary>
     private void Receive(KeyRingMessage message, NodeIdentity sender, Action<List<KeyRingEntry>> then)
     {
@@ -205,7 +209,7 @@ internal sealed class KeyRingExchange(
         );
     }
 
-    /// <summary>One call of an exchange, with the names that the reply before it had.</summary>
+    /// <summary>One call of an exchange, with the entry names from the peer's previous reply.</summary>
     private sealed record Step(Peer Peer, KeyRingMessage Call, string[]? TheirNames, int Number);
 
     private sealed class Peer(NodeIdentity identity)

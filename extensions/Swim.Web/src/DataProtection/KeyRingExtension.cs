@@ -3,7 +3,10 @@ using Swim.Host;
 
 namespace Swim.Web.DataProtection;
 
-/// <summary>Decides when keys are exchanged, from the start of the member to its end. The parameter makeKey makes one if none is usable.</summary>
+/// <summary>
+/// Decides when keys are exchanged with the other instances, from the member's start to its stop. The ring is the set of Data Protection's keys and
+/// revocations. The callback <c>makeKey</c> creates a key if no key is usable.
+/// </summary>
 internal sealed class KeyRingExtension(
     IExtensionEffects effects,
     string application,
@@ -24,14 +27,14 @@ internal sealed class KeyRingExtension(
     private readonly List<(Func<bool> IsOver, long Until, Action Then)> _waits = [];
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // It is null before the rule of transport has been met and after the stop, so nothing is sent or answered then.
+    // Null until the TransportRule has been checked and again after the stop, so that no keys are sent and no calls are answered at those times.
     private KeyRingExchange? _exchange;
     private long _meetingUntil;
     private int _handOvers;
     private bool _isFinishing;
     private bool _isStopped;
 
-    /// <summary>Is over when a starting instance has asked the others for their keys, or has given up on that. Any thread may read it.</summary>
+    /// <summary>The wait that ends when a starting instance has asked the others for their keys, or has timed out. Any thread may read it.</summary>
     public StartupWait FirstExchange { get; } = new(effects, MaxStartWait);
 
     /// <summary>Completes when the start of the host may continue, and fails if the transport is forbidden. Any thread may read it.</summary>
@@ -39,7 +42,10 @@ internal sealed class KeyRingExtension(
 
     public override bool HasUnfinishedWork => _handOvers > 0;
 
-    /// <summary>Attaches a key ring. Its clock runs even if a test has stopped that of the member, because requests block on its limits.</summary>
+    /// <summary>
+    /// Attaches the key ring to a member. The extension's clock runs even if a test has stopped the member's clock, because requests block until the
+    /// extension's timeouts end.
+    /// </summary>
     public static KeyRingExtension Attach(
         IMemberContext member,
         string application,
@@ -49,7 +55,7 @@ internal sealed class KeyRingExtension(
         ILogger logger
     )
     {
-        // R20.15: an instance with an empty ring would load the XML assemblies only when the first key arrives, perhaps without a free descriptor.
+        // R20.15: this call loads the XML assemblies. An empty ring would load them only when the first key arrives, perhaps without a free file descriptor.
         _ = KeyRingEntry.RevocationOf(Guid.Empty, DateTimeOffset.UnixEpoch);
 
         return member
@@ -72,7 +78,7 @@ internal sealed class KeyRingExtension(
             var isSynced = Sync();
             var isRead = ReadFormer();
 
-            // Instances that start together can serve requests before gossip has introduced them, so a young one also waits for those.
+            // Instances that start together can serve requests before gossip has introduced them, so a newly started instance also waits for such peers.
             var newcomers = Now.Ticks < _meetingUntil ? KeyRingWaits.MaxWait : TimeSpan.Zero;
             When(() => false, () => When(() => hasAnswers() && isSynced() && isRead(), done), newcomers);
         });
@@ -99,7 +105,10 @@ internal sealed class KeyRingExtension(
 
     public override void Tick() => Proceed();
 
-    /// <summary>A member that has left learns of no further instances, so one that has just started first finishes its join.</summary>
+    /// <summary>
+    /// Hands the ring over to the other instances before the stop. A member that has just started finishes its join first, because a member that has
+    /// left learns of no further instances.
+    /// </summary>
     public override void Finish(Ending ending)
     {
         _isFinishing = true;
@@ -143,7 +152,7 @@ internal sealed class KeyRingExtension(
         Proceed();
     }
 
-    /// <summary>The name of the calls. Each application has its own, so members of other applications get none.</summary>
+    /// <summary>Returns the topic of the key ring's calls. Each application has its own topic, so members of other applications get no calls.</summary>
     private static string TopicOf(string application) =>
         application.Length <= MaxReadableName && application.All(one => one is > ' ' and <= '~')
             ? $"data-protection.{application}"
@@ -151,7 +160,10 @@ internal sealed class KeyRingExtension(
 
     private bool HasJoined() => Topic.IsReady || View.Phase == MemberPhase.Left;
 
-    /// <summary>The rule comes from the running member, because settings, code and providers can all change its address and keys.</summary>
+    /// <summary>
+    /// Checks the <see cref="TransportRule"/> once, and starts the exchanges if the rule is met. The rule is built from the running member, because
+    /// settings, code and providers can all change the member's address and keys.
+    /// </summary>
     private void Open()
     {
         if (_exchange is not null || Started.IsCompleted)
@@ -187,7 +199,9 @@ internal sealed class KeyRingExtension(
         SyncPeriodically();
     }
 
-    /// <summary>Once one instance has sent keys, the rest get only a short time.</summary>
+    /// <summary>
+    /// Runs the first exchange with all instances. Once one instance has sent keys, the others get only <see cref="StragglerWait"/> to answer.
+    /// </summary>
     private void ExchangeFirst(KeyRingExchange exchange)
     {
         var isOver = false;
@@ -203,7 +217,7 @@ internal sealed class KeyRingExtension(
             );
         }
 
-        // An instance that has not answered may have a key, and then none is needed.
+        // An instance that has not answered may have a key, and then no new key is needed.
         bool KnowsRing() => isOver && (exchange.HasKeysOfOthers || exchange.HasHeardAll);
 
         void EndStart()
@@ -217,7 +231,10 @@ internal sealed class KeyRingExtension(
         }
     }
 
-    /// <summary>This spares the first request the wait for a new key. If it fails, Data Protection logs why, and the request tries again.</summary>
+    /// <summary>
+    /// Creates a key if no key is usable, so that the first request need not wait for a new key. After a failure, Data Protection logs the reason,
+    /// and the first request tries again.
+    /// </summary>
     private void MakeKey()
     {
         if (!_isFinishing && !_isStopped)
@@ -244,7 +261,10 @@ internal sealed class KeyRingExtension(
         }
     }
 
-    /// <summary>An exchange can bring entries that the other instances lack, so it is repeated until the ring stays the same.</summary>
+    /// <summary>
+    /// Shares the ring before the stop, and repeats that until the ring stays the same, because an exchange can bring entries that the other
+    /// instances lack.
+    /// </summary>
     private void HandOver()
     {
         var version = store.Replica.Version;
@@ -266,10 +286,10 @@ internal sealed class KeyRingExtension(
     private Func<bool> Share(bool evenIfConfirmed = false) =>
         _exchange?.Share(evenIfConfirmed) ?? (() => true);
 
-    /// <summary>Begins to sync the directory. The result tells whether that has ended.</summary>
+    /// <summary>Begins to sync the directory. Returns a function that tells whether the sync has ended.</summary>
     private Func<bool> Sync()
     {
-        // The stop ends every wait, and the host may have ended before the files were written.
+        // No sync begins after the stop, because the host might end before the files are written.
         if (_isStopped)
         {
             return () => true;
@@ -280,7 +300,7 @@ internal sealed class KeyRingExtension(
         return () => hasEnded;
     }
 
-    /// <summary>Begins to read the former repository, if there is one. The result tells whether that has ended.</summary>
+    /// <summary>Begins to read the former repository, if there is one. Returns a function that tells whether the read has ended.</summary>
     private Func<bool> ReadFormer()
     {
         if (store.Former is not { } former)
@@ -311,7 +331,10 @@ internal sealed class KeyRingExtension(
     private void When(Func<bool> isOver, Action then, TimeSpan? limit = null) =>
         _waits.Add((isOver, Now.Ticks + limit?.Ticks ?? MemberClock.Never, then));
 
-    /// <summary>Does all that is due, at the end of each callback. No tick follows the stop, so that ends every limited wait.</summary>
+    /// <summary>
+    /// Begins the due exchanges and ends the finished waits, at the end of each callback. After the stop, every wait with a timeout ends at once,
+    /// because no tick follows.
+    /// </summary>
     private void Proceed()
     {
         var exchange = Topic.IsReady ? _exchange : null;

@@ -56,10 +56,13 @@ internal sealed class KeyRingParts
     public SwimXmlRepository Repository { get; }
     public KeyRingChecks Checks { get; }
 
-    /// <summary>It is null unless the application has set another repository too.</summary>
+    /// <summary>Schedules the syncs with the former repository; null unless the application has set another repository too.</summary>
     public KeyMirror? Mirror { get; private set; }
 
-    /// <summary>Puts the ring in the place of the repository that Data Protection would use otherwise, and connects the two.</summary>
+    /// <summary>
+    /// Makes the ring Data Protection's repository. A repository that the application has set is kept in sync with the ring. Without such a
+    /// repository, ASP.NET Core's default keys may be imported.
+    /// </summary>
     public void ReplaceRepository(KeyManagementOptions options)
     {
         var former = options.XmlRepository == Repository ? null : options.XmlRepository;

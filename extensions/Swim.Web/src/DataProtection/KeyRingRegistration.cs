@@ -105,7 +105,7 @@ internal static class KeyRingRegistration
             );
         }
 
-        // Reading the options completes the parts, which must happen before the member starts.
+        // Reading the options runs KeyRingParts.ReplaceRepository, which must happen before the member starts.
         _ = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
         return new KeyRingService(Parts(services), services.GetService<IHostApplicationLifetime>());
     }

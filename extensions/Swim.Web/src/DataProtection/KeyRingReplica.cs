@@ -8,16 +8,18 @@ internal sealed class KeyRingReplica
 {
     public const int MaxKeys = 2_000;
 
-    /// <summary>The limit of all entries. It is above that of keys, so that a full ring can still revoke and delete them.</summary>
+    /// <summary>The most entries of all kinds. This limit is above <see cref="MaxKeys"/>, so that a full ring can still revoke and delete keys.</summary>
     public const int MaxEntries = 10_000;
 
-    /// <summary>The limit of unknown elements, which must not take the room of keys.</summary>
+    /// <summary>The most elements of unknown kinds, so that such elements do not take the room of keys.</summary>
     public const int MaxOthers = 1_000;
 
-    /// <summary>The limit of the text of all entries. Keys may fill three quarters of it, and unknown elements one.</summary>
+    /// <summary>
+    /// The most characters in all entries together. Keys are accepted up to three quarters of this total, and unknown elements up to one quarter.
+    /// </summary>
     public const int MaxCharacters = 32 << 20;
 
-    // JSON writes at most six bytes for a character, so a message with this many, and with all names, stays below the limit of a payload.
+    // The most XML characters in one message. JSON writes at most six bytes for each, so a message stays below the payload limit even with all names.
     private const int MaxMessageCharacters = 512 * 1024;
 
     private readonly Lock _lock = new();
@@ -109,7 +111,10 @@ internal sealed class KeyRingReplica
         }
     }
 
-    /// <summary>The message for an instance that has the entries with these names; null if they are not known yet.</summary>
+    /// <summary>
+    /// Builds the message for an instance that has the entries with these names. If the names are null, the message lists this ring's names and
+    /// carries no entries.
+    /// </summary>
     public KeyRingMessage MessageFor(IEnumerable<string>? theirNames)
     {
         var entries = Entries;

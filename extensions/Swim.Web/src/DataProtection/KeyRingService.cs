@@ -2,12 +2,12 @@ using Microsoft.Extensions.Hosting;
 
 namespace Swim.Web.DataProtection;
 
-/// <summary>Has the start of the host wait for the first exchange, and fail if the keys would travel unencrypted. It names the category of the log.</summary>
+/// <summary>Makes the host's start wait for the first exchange of keys, and fail if the keys would travel unencrypted.</summary>
 internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetime? lifetime)
     : IHostedLifecycleService,
         IDisposable
 {
-    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
+    /// <summary>The category of the key ring's log. It must not change when a type is renamed, because users filter their logs by it.</summary>
     public const string LogCategory = "Swim.Web.DataProtection.KeyRingService";
 
     private static readonly TimeSpan MaxCopyWait = TimeSpan.FromSeconds(10);
@@ -16,7 +16,7 @@ internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetim
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>The member has been started before this, because it was registered first.</summary>
+    /// <summary>Waits for the first exchange. The member has already been started, because the member was registered first.</summary>
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
         try
@@ -32,7 +32,7 @@ internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetim
 
         parts.Checks.MemberStarted();
 
-        // The next deployment may have only the former repository, so this one should not count as complete before that has all keys.
+        // The next deployment may use only the former repository, so this start waits until that repository has all keys.
         if (parts is { Mirror: { } mirror, Store.Former.IsBehind: true })
         {
             await mirror

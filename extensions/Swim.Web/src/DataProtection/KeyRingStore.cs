@@ -2,7 +2,7 @@ using Swim.Host;
 
 namespace Swim.Web.DataProtection;
 
-/// <summary>Keeps the replica and the directory, if there is one, in step.</summary>
+/// <summary>Keeps the key ring in memory and the key directory, if there is one, in sync.</summary>
 internal sealed class KeyRingStore
 {
     private const string Subject = "directory";
@@ -50,10 +50,10 @@ internal sealed class KeyRingStore
     /// <summary>The repository that the application has kept beside the ring; null if there is none. It is set before the member starts.</summary>
     public FormerRepository? Former { get; set; }
 
-    /// <summary>Where the keys outlast the instances; null if they do not.</summary>
+    /// <summary>The name of the directory or repository that stores the keys; null if the keys are only in memory.</summary>
     public string? Place => DirectoryName ?? Former?.Name;
 
-    /// <summary>Why reading or saving has failed. The message of an unexpected exception could quote a key.</summary>
+    /// <summary>Returns a failure's reason for the log. For an unexpected exception that is only the type, because its message could quote a key.</summary>
     public static string ReasonOf(Exception exception) =>
         KeyDirectory.IsFailure(exception) ? exception.Message : exception.GetType().Name;
 
@@ -67,8 +67,8 @@ internal sealed class KeyRingStore
     }
 
     /// <summary>
-    /// Calls back under the lock once the ring has no entry with one of these names that is still to be saved. It checks again after a
-    /// sync, because another such entry may have arrived meanwhile.
+    /// Calls back under the extension's lock once no entry with one of these names is waiting to be saved. The check is repeated after a sync,
+    /// because another such entry may have arrived meanwhile.
     /// </summary>
     public void WhenSaved(IExtensionEffects effects, string[] names, Action then)
     {
@@ -94,7 +94,9 @@ internal sealed class KeyRingStore
         }
     }
 
-    /// <summary>Syncs the directory without the lock, and then calls back under it. Without a directory it calls back at once.</summary>
+    /// <summary>
+    /// Syncs the directory outside the extension's lock, and then calls back under that lock. Without a directory, the callback runs at once.
+    /// </summary>
     public void BeginSync(IExtensionEffects effects, Action ended)
     {
         if (_directory is null)
@@ -113,8 +115,8 @@ internal sealed class KeyRingStore
         _directory is not null && names.Any(name => Replica.Has(name) && !_synced.Contains(name));
 
     /// <summary>
-    /// Takes in what other programs have put into the directory, and writes what it lacks. A failure is only reported, because the ring
-    /// still works from memory, and a later call tries again.
+    /// Adds the entries that other programs have put into the directory, and writes the entries that the directory lacks. A failure is only reported,
+    /// because the ring still works from memory, and a later call tries again.
     /// </summary>
     private void SyncDirectory()
     {

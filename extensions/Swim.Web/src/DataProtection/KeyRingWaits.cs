@@ -3,8 +3,8 @@ using Swim.Host;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// The places where a thread waits for other instances. Data Protection is synchronous, so they block, and each has a time limit. They use
-/// Task.Wait, because the thread pool makes up for threads that wait there, and the end of a wait needs the pool too.
+/// The methods in which a thread waits for other instances. They block, each with a timeout, because Data Protection is synchronous. They use
+/// Task.Wait, because the thread pool adds threads for those that block in Task.Wait, and ending a wait needs a pool thread too.
 /// </summary>
 internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension extension, IMemberContext member)
 {
@@ -15,7 +15,7 @@ internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension exte
     /// <inheritdoc cref="KeyRingExtension.FirstExchange"/>
     public StartupWait FirstExchange => extension.FirstExchange;
 
-    /// <summary>It does not wait if the caller is part of the host's start, which the member itself waits for.</summary>
+    /// <summary>Blocks until the first exchange is over, unless the caller is part of the host's start, for which the member itself waits.</summary>
     public void ForFirstExchange() => member.HostStart.WaitFor(FirstExchange.EndToBlockOn);
 
     /// <summary>Waits until the other instances have the current ring, so that they know a new key before anything is protected with it.</summary>
@@ -28,8 +28,8 @@ internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension exte
     }
 
     /// <summary>
-    /// Looks for an unknown key in the directory and at the other instances, if the budget allows it. It ends as soon as the key is there, so
-    /// that an instance that does not answer delays no valid login.
+    /// Looks for an unknown key in the directory and at the other instances, if the <see cref="LookupBudget"/> allows that. The task ends as soon as
+    /// the key arrives, so that an instance that does not answer delays no valid login.
     /// </summary>
     public async Task LookForAsync(Guid id)
     {

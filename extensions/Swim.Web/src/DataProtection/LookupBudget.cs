@@ -17,7 +17,10 @@ internal sealed class LookupBudget(TimeProvider clock)
     private long _refilledAt = clock.GetTimestamp();
     private int _waiting;
 
-    /// <summary>The lookup to wait for, after which the caller must call <see cref="Leave"/>; null if the budget is spent.</summary>
+    /// <summary>
+    /// Joins the running lookup or starts a new lookup, and returns it; null if the budget is spent. Unless the result is null, the caller must call
+    /// <see cref="Leave"/> after its wait.
+    /// </summary>
     public Task? TryEnter(Func<Task> startLookup)
     {
         lock (_lock)

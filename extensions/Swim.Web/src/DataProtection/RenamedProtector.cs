@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.DataProtection;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Protects under one name of the application, and also unprotects under its others. ASP.NET Core's default name is the content root, and
-/// Swim's is that of the host. So an application that sets no name keeps its logins and its stored data when it moves to Swim.
+/// Protects data under the application's current name, and also unprotects data under its other names. ASP.NET Core's default name is the content
+/// root, and Swim's is the host's application name. So an application that sets no name keeps its logins and its stored data when it moves to Swim.
 /// </summary>
 /// <param name="current">The protector of the name in use.</param>
 /// <param name="named">Makes the protector with the same purposes for another name.</param>
@@ -66,7 +66,9 @@ internal sealed class RenamedProtector(
         }
     }
 
-    /// <summary>Null if the key is unknown. Another name would then only repeat its lookup.</summary>
+    /// <summary>
+    /// Returns the key that a payload names; null if the key is unknown. Trying another application name would then only repeat the key's lookup.
+    /// </summary>
     private KeyRingEntry? KeyOf(byte[] payload) =>
         payload.Length < KeyIdEnd ? null : replica.FindKey(new Guid(payload.AsSpan(KeyIdStart..KeyIdEnd)));
 

@@ -5,11 +5,12 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Gives protectors the keys of the replica as it is now.
+/// Gives protectors the current keys of the replica, which is this instance's copy of the key ring.
 /// <para>
-/// ASP.NET Core's provider caches its ring for a day, and rereads it for an unknown key only in its first two minutes. So keys are looked
-/// up here. That provider still chooses the default key and makes new ones, and is replaced only when its choice is revoked or deleted.
-/// Replacing it at every change would be wrong: two instances that cannot decrypt each other's keys would answer each new key with another.
+/// This class looks keys up itself, because ASP.NET Core's provider caches its ring for a day, and rereads the ring for an unknown key only in the
+/// first two minutes. That provider, called the chooser, still chooses the default key and creates new keys. The chooser is replaced only when its
+/// default key is revoked or deleted. If it were replaced at every change, two instances that cannot decrypt each other's keys would answer each new
+/// key with another.
 /// </para>
 /// </summary>
 /// <param name="manager">Reads the keys from the repository.</param>
@@ -75,7 +76,7 @@ internal sealed class SharedKeyRing(
             return choice;
         }
 
-        // Otherwise each start would add a key, although the other instances have one.
+        // Without this wait, each start would add a key, although the other instances already have a key.
         waits.ForFirstExchange();
 
         lock (_choosing)
@@ -94,7 +95,7 @@ internal sealed class SharedKeyRing(
 
     private IKeyRing? UsableChoice()
     {
-        // A chooser whose key is revoked is not asked again, because it would make a new key beside that of its successor.
+        // A chooser whose key is revoked is not asked again, because that chooser and its replacement would each create a new key.
         if (_choice is not { } choice || !IsUsable(choice.Ring))
         {
             return null;

@@ -10,7 +10,7 @@ namespace Swim.Web.DataProtection;
 /// </summary>
 internal sealed class StartupGate(KeyRingWaits waits) : IStartupFilter
 {
-    // The start may itself wait for such a request.
+    // The longest that a request is held, because the host's start may itself wait for such a request.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>

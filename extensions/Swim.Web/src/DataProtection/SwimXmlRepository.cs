@@ -25,7 +25,7 @@ internal sealed class SwimXmlRepository(KeyRingStore store, KeyRingWaits waits) 
                 nameof(element)
             );
 
-        // Data Protection makes a key whenever it has no usable one. Until that date, each request would add another revoked key.
+        // Data Protection creates a key whenever it has no usable key. Before the revocation date, each request would add another revoked key.
         var known = store.Replica.Entries;
         var date = KeyRingEntry.RevokedBefore(known);
 
@@ -43,8 +43,8 @@ internal sealed class SwimXmlRepository(KeyRingStore store, KeyRingWaits waits) 
     }
 
     /// <summary>
-    /// Deletes the chosen keys at all instances. A revocation goes only together with its key, because an instance that is away may have a
-    /// key that looks missing here.
+    /// Deletes the chosen keys at all instances. A revocation is deleted only together with its key, because an unreachable instance may still have a
+    /// key that is missing here.
     /// </summary>
     public bool DeleteElements(Action<IReadOnlyCollection<IDeletableElement>> chooseElements)
     {

@@ -5,7 +5,7 @@ namespace Swim.Web.DataProtection;
 
 /// <summary>Decides where keys may travel: over encrypted channels, or within this machine.</summary>
 /// <param name="HasKeys">Whether the member has keys of the cluster.</param>
-/// <param name="Encryption">What the member does with these keys.</param>
+/// <param name="Encryption">How the member uses the cluster's keys.</param>
 /// <param name="HasStreams">Whether the member has a TCP port.</param>
 /// <param name="Bound">The address at which the member listens.</param>
 /// <param name="Advertised">The address at which others reach it, which may be that of a proxy.</param>
