@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Web.Presence;
 
-/// <summary>What the application asks of presence. It checks the arguments, and then holds the extension's lock briefly.</summary>
+/// <summary>Implements the application's calls to presence. Each method checks its arguments, and then holds the extension's lock briefly.</summary>
 internal sealed class ClusterPresence : ISwimPresence
 {
     /// <summary>Attaches presence to a member, with which it starts and stops.</summary>
@@ -104,7 +104,10 @@ internal sealed class ClusterPresence : ISwimPresence
         return read(scope.Extension);
     }
 
-    /// <summary>The wait has its own bound, because the member starts last, and a hosted service that asks in its start would wait for itself.</summary>
+    /// <summary>
+    /// Waits for the start of presence, and then reads under the lock. The wait has its own timeout, because the member starts last, and a hosted
+    /// service that asks during its own start would wait for itself.
+    /// </summary>
     private async ValueTask<T> ReadAsync<T>(Func<PresenceExtension, T> read, CancellationToken token)
     {
         var limit = Driver.Member.Started.IsCompleted ? PresenceStart.MaxWait : PresenceStart.MaxStall;

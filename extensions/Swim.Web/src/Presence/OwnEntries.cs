@@ -3,32 +3,35 @@ namespace Swim.Web.Presence;
 /// <summary>One connection's part in an entry of this instance.</summary>
 /// <param name="Close">Closes the connection; null if nothing can.</param>
 /// <param name="Data">The connection's data.</param>
-/// <param name="Timestamp">When that was set; 0 without data.</param>
+/// <param name="Timestamp">When the data was set; 0 without data.</param>
 internal readonly record struct EntryShare(OwnEntry Entry, Action? Close, string? Data, ulong Timestamp);
 
 internal sealed class OwnEntry(int slot) : PresenceEntry
 {
     public int Slot => slot;
 
-    /// <summary>They are in the order of their timestamps, so the last has the data of the entry.</summary>
+    /// <summary>The connections of this entry, in the order of their timestamps, so the last has the data of the entry.</summary>
     public LinkedList<EntryShare> Shares { get; } = [];
 }
 
-/// <summary>R28.1: the entries that this instance writes. Each has a numbered slot, by which the others are told of it.</summary>
+/// <summary>
+/// R28.1: the entries that this instance writes. An entry stands for one user's connections in one group at this instance. Each entry has a slot,
+/// which is the number by which messages to the other instances refer to the entry.
+/// </summary>
 /// <param name="table">Has the entries of all instances.</param>
-/// <param name="maxEntries">The limit of slots.</param>
+/// <param name="maxEntries">The most entries that this instance may have.</param>
 /// <param name="timeOfDay">The time for timestamps.</param>
 internal sealed class OwnEntries(PresenceTable table, int maxEntries, Func<DateTimeOffset> timeOfDay)
 {
     private readonly List<OwnEntry?> _slots = [];
     private readonly Stack<int> _free = [];
 
-    // A slot waits once however often it changes, and the oldest change leaves first.
+    // The slots whose changes are not published yet, oldest first. A slot is queued once, however often it changes.
     private readonly Queue<int> _changed = [];
     private readonly List<bool> _isChanged = [];
     private ulong _version;
 
-    /// <summary>Any thread may read it.</summary>
+    /// <summary>The number of entries. Any thread may read it.</summary>
     public int Count { get; private set; }
 
     public bool HasChanges => _changed.Count > 0;
@@ -88,7 +91,7 @@ internal sealed class OwnEntries(PresenceTable table, int maxEntries, Func<DateT
                 ?? [],
         ];
 
-    /// <summary>R28.2: takes changed slots into the next version, which may have none.</summary>
+    /// <summary>R28.2: dequeues one frame's worth of changed slots, and returns them as the batch with the next version. The batch may be empty.</summary>
     public SlotBatch NextBatch()
     {
         var slots = new SlotContent[Math.Min(_changed.Count, PresenceLimits.FrameItems)];
@@ -109,7 +112,10 @@ internal sealed class OwnEntries(PresenceTable table, int maxEntries, Func<DateT
         return new(_version, from, [.. Enumerable.Range(from, count).Select(ContentOf)]);
     }
 
-    /// <summary>R28.3: the pages that answer one request. With one for each round trip, a large table would take too long.</summary>
+    /// <summary>
+    /// R28.3: returns the pages that answer one request. There are several, because a large table would take too long with one page for each round
+    /// trip.
+    /// </summary>
     public IEnumerable<SlotPage> PagesFrom(int from)
     {
         for (
@@ -157,7 +163,10 @@ internal sealed class OwnEntries(PresenceTable table, int maxEntries, Func<DateT
         return _slots[slot] = new OwnEntry(slot);
     }
 
-    /// <summary>R28.5: new data gets a timestamp above all that are known for the user, so it wins even if this clock is behind.</summary>
+    /// <summary>
+    /// R28.5: sets a connection's data, and inserts the connection into its entry. New data gets a timestamp above all that are known for the user in
+    /// this group, so the data wins even if this instance's clock is behind.
+    /// </summary>
     private void Place(LinkedListNode<EntryShare> share, string? data, Attendee? attendee)
     {
         var entry = share.Value.Entry;

@@ -23,7 +23,10 @@ internal sealed class PresenceCloser(
         }
     }
 
-    /// <summary>It calls every instance, because one may have a connection whose batch is still under way.</summary>
+    /// <summary>
+    /// Closes a user's connections at all instances, and returns their number. Every instance is called, because an instance may have a connection
+    /// that this instance has not heard of yet.
+    /// </summary>
     public Task<int> CloseEverywhereAsync(string user)
     {
         var result = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,6 +1,9 @@
 namespace Swim.Web.Presence;
 
-/// <summary>R28.3: the copy of another instance's slots, which batches keep current and pages repair.</summary>
+/// <summary>
+/// R28.3: the copy of another instance's entries, by their slot numbers. A batch is a frame with the slots that have changed, and keeps the copy
+/// current. A page is a frame with a range of slots, and fills the copy at first and after a lost batch.
+/// </summary>
 internal sealed class PresenceCopy(PresenceTable table)
 {
     private readonly Dictionary<int, PresenceEntry> _slots = [];
@@ -9,19 +12,19 @@ internal sealed class PresenceCopy(PresenceTable table)
     private ulong? _version;
     private IEnumerator<PresenceEntry>? _ending;
 
-    /// <summary>The first slot of the page that it needs; null if it is complete.</summary>
+    /// <summary>The first slot of the next page that the copy needs; null if the copy has all pages.</summary>
     public int? Needs { get; private set; } = 0;
 
     /// <summary>When the last frame came, or the copy was made.</summary>
     public long HeardAt { get; set; }
 
-    /// <summary>When it last asked for pages, or got one that it needed.</summary>
+    /// <summary>When pages were last requested, or a needed page last arrived.</summary>
     public long AskedAt { get; set; }
 
     /// <summary>The slot at which the answer to the last request ends.</summary>
     public int AskedUntil { get; set; }
 
-    /// <summary>Returns whether it shows a loss, so that the pages begin again.</summary>
+    /// <summary>Applies a batch. Returns true if the batch's version shows that a batch was lost, so that all pages must be fetched again.</summary>
     public bool Apply(SlotBatch batch)
     {
         if (_version is null)
@@ -40,10 +43,13 @@ internal sealed class PresenceCopy(PresenceTable table)
         return false;
     }
 
-    /// <summary>Returns whether it was the page that the copy needed. A further page that follows a lost batch is not, and the next batch shows the loss.</summary>
+    /// <summary>
+    /// Applies a page, and returns whether the copy needed that page. A page that follows a lost batch is ignored, and the next batch reveals the
+    /// loss.
+    /// </summary>
     public bool Apply(SlotPage page)
     {
-        // The copy may have begun again with the answer to an earlier request, after which batches are missing.
+        // The copy may have restarted with the answer to an earlier request, and missed batches since. A newer first page therefore restarts the copy.
         if (page.From == 0 && page.Version > _version)
         {
             Restart();
@@ -78,14 +84,14 @@ internal sealed class PresenceCopy(PresenceTable table)
         return false;
     }
 
-    /// <summary>The entries stay until a page replaces them, so a repair makes no user leave who is still there.</summary>
+    /// <summary>Makes the copy need all pages again. The entries stay until a page replaces them, so a connected user does not leave during a repair.</summary>
     public void Restart()
     {
         _version = null;
         Needs = 0;
     }
 
-    /// <summary>The new entry comes before the old one goes, so a user who has both is never without one.</summary>
+    /// <summary>Replaces a slot's entry. The new entry is added before the old entry is removed, so a user who is in both always has an entry.</summary>
     private void Set(SlotContent content)
     {
         _slots.Remove(content.Slot, out var old);

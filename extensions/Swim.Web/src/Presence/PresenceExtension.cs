@@ -7,7 +7,7 @@ internal sealed class PresenceExtension : Extension
 {
     private const long Period = TimeSpan.TicksPerSecond;
 
-    // A tick comes in each period, so a longer time between two is a pause of the process.
+    // The most that Time advances between two ticks. A tick comes in each period, so a longer gap means that the process was paused.
     private const long MaxStep = Period * 3 / 2;
 
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(50);
@@ -42,10 +42,13 @@ internal sealed class PresenceExtension : Extension
     public PresenceStart Start { get; }
     public PresenceCloser Closer { get; }
 
-    /// <summary>R28.7: the ticks for which this process has run. A pause does not count, because the news of that time still waits to be read.</summary>
+    /// <summary>
+    /// R28.7: the time for which this process has run, in ticks. A pause of the process does not count, because the messages that arrived during the
+    /// pause have yet to be read.
+    /// </summary>
     private long Time => _timeAtTick + Math.Min(Now.Ticks - _tickedAt, MaxStep);
 
-    /// <summary>Asks for the next tick. It must follow each change of <see cref="Own"/>.</summary>
+    /// <summary>Schedules the next tick. Call this method after each change of <see cref="Own"/>.</summary>
     public void Plan()
     {
         WakeAfter(TimeSpan.FromTicks(Math.Max(0, _reviewAt - Time)));
@@ -126,7 +129,10 @@ internal sealed class PresenceExtension : Extension
         Plan();
     }
 
-    /// <summary>R28.7: an instance that stops loses touch with the others, and must not tell its application that their users have left.</summary>
+    /// <summary>
+    /// R28.7: stops reporting users as having left, because a stopping instance loses touch with the other instances although their users are still
+    /// online.
+    /// </summary>
     public override void Finish(Ending ending) => _isFinishing = true;
 
     public override void Stop()
@@ -181,7 +187,7 @@ internal sealed class PresenceExtension : Extension
                 break;
         }
 
-        // This does nothing unless it is a call without a reply.
+        // Fail has an effect only if the message is a call that has not been answered.
         if (frame is not (LeaverRequest or CloseRequest))
         {
             message.Fail("It is no request of presence that this release knows.");

@@ -24,7 +24,10 @@ internal sealed record SlotRequest(int From) : PresenceFrame;
 /// <summary>The contents of consecutive slots after the batch with this version.</summary>
 internal sealed record SlotPage(ulong Version, int From, SlotContent[] Slots) : PresenceFrame;
 
-/// <summary>A place in an instance's order of leavers, which only that instance can interpret.</summary>
+/// <summary>
+/// A position in an instance's sorted leavers, which are the users who have no connection and wait out the leave delay. Only that instance can
+/// interpret the position.
+/// </summary>
 internal readonly record struct LeaverPlace(long EndsAt, long Number);
 
 internal sealed record LeaverRequest(LeaverPlace After) : PresenceFrame;

@@ -6,7 +6,7 @@ namespace Swim.Web.Presence;
 /// <summary>Tracks each connection that has a user, in all hubs and with any backplane. Blazor Server's connections are those of a hub too.</summary>
 internal sealed class PresenceHubFilter : IHubFilter
 {
-    // The class is not public.
+    // The hub is recognized by its name, because its class is not public.
     private const string BlazorHub = "Microsoft.AspNetCore.Components.Server.ComponentHub";
 
     private static readonly AsyncLocal<ISwimPresenceConnection?> BlazorCaller = new();
@@ -57,7 +57,10 @@ internal sealed class PresenceHubFilter : IHubFilter
         return await next(context).ConfigureAwait(false);
     }
 
-    /// <summary>R28.8: a connection that presence has no room for still works.</summary>
+    /// <summary>
+    /// R28.8: tracks a connection that has a user. Returns null instead of throwing if the connection exceeds a limit, so that the connection still
+    /// works.
+    /// </summary>
     private static ISwimPresenceHandle? Track(HubLifetimeContext context)
     {
         var caller = context.Context;
@@ -74,7 +77,7 @@ internal sealed class PresenceHubFilter : IHubFilter
             var handle = tracker.Track(caller.UserIdentifier, close: caller.Abort);
             caller.Features.Set(handle);
 
-            // SignalR does not call OnDisconnectedAsync if it cannot create the hub for that, and an outer filter may not pass it on.
+            // SignalR skips OnDisconnectedAsync if it cannot create the hub for that call, and an outer filter may not pass the call on.
             caller.ConnectionAborted.UnsafeRegister(state => ((IDisposable)state!).Dispose(), handle);
             return handle;
         }

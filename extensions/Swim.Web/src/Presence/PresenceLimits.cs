@@ -13,10 +13,10 @@ internal static class PresenceLimits
     public const int MaxListed = 1000;
     public const int MaxSlots = 4_000_000;
 
-    /// <summary>The items of one frame. With the longest texts they fit into the smallest buffer of a channel.</summary>
+    /// <summary>The most items in one frame. Even with the longest texts, that many fit into the smallest buffer of a channel.</summary>
     public const int FrameItems = 128;
 
-    /// <summary>The entries that one tick publishes, removes or expires, and that one request is answered with, so that the lock is never held for long.</summary>
+    /// <summary>The most entries that one tick publishes, removes or expires, and that answer one request, so that the lock is never held for long.</summary>
     public const int TickItems = 1024;
 
     public static readonly TimeSpan MaxLeaveDelay = TimeSpan.FromMinutes(10);
@@ -68,7 +68,10 @@ internal static class PresenceLimits
         }
     }
 
-    /// <summary>Half a character would reach the other instances as another text, and so as another user.</summary>
+    /// <summary>
+    /// Returns a text's length in UTF-8. Half of a surrogate pair is refused, because the text would reach the other instances changed, and so name
+    /// another user.
+    /// </summary>
     private static int BytesOf(string text, string field)
     {
         try

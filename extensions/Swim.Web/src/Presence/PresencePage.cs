@@ -84,7 +84,10 @@ internal sealed class PresencePage(ClusterPresence presence) : IDashboardPage
         );
     }
 
-    /// <summary>Each application has one number of users. Its instances differ only for a moment or in a partition, so the highest is shown.</summary>
+    /// <summary>
+    /// Returns a sentence with the number of users of each application. The highest number is shown, because instances differ only briefly or in a
+    /// partition.
+    /// </summary>
     private static string SummaryOf(List<PageReport> reports) =>
         string.Join(
             ' ',

@@ -2,7 +2,10 @@ using Swim.Host;
 
 namespace Swim.Web.Presence;
 
-/// <summary>Keeps a copy for each other instance: it asks for their pages, and ends the copies of those that are gone.</summary>
+/// <summary>
+/// Keeps a <see cref="PresenceCopy"/> of each other instance's entries. Requests the pages that a copy lacks, and removes the copies of instances
+/// that are gone.
+/// </summary>
 internal sealed class PresencePeers
 {
     private const long RetryTime = 2 * TimeSpan.TicksPerSecond;
@@ -35,12 +38,14 @@ internal sealed class PresencePeers
     /// <summary>The number of instances whose entries may be missing or outdated here.</summary>
     public int Incomplete => _copies.All.Count(copy => copy.Needs is not null);
 
-    /// <summary>The number of pages that the copies have taken.</summary>
+    /// <summary>The number of pages that the copies have accepted so far.</summary>
     public long Pages { get; private set; }
 
     public bool IsEnding => _ending.Count > 0;
 
-    /// <summary>R28.7: ends the copies of instances that have ended or are silent, and begins those of new ones.</summary>
+    /// <summary>
+    /// R28.7: removes the copies of instances that have ended or are silent, repeats overdue requests, and begins the copies of new instances.
+    /// </summary>
     public void Review()
     {
         foreach (var peer in _copies.Identities.ToArray())
@@ -60,7 +65,9 @@ internal sealed class PresencePeers
         _copies.AddAll(_effects.Topic.Receivers);
     }
 
-    /// <summary>Takes a frame as a sign of life. It may come before gossip has told of its sender.</summary>
+    /// <summary>
+    /// Notes that the sender is alive, and applies a batch or a page to the sender's copy. A frame may arrive before gossip has told of its sender.
+    /// </summary>
     public void Receive(NodeIdentity sender, PresenceFrame frame)
     {
         if (_copies.FindOrAdd(sender) is not { } copy)
@@ -120,7 +127,10 @@ internal sealed class PresencePeers
         return copy;
     }
 
-    /// <summary>The page comes as a message and not as a reply, because only messages keep their order with the batches.</summary>
+    /// <summary>
+    /// Requests the next pages that a copy needs. The pages come as messages and not as a reply, because only messages keep their order with the
+    /// batches.
+    /// </summary>
     private void Ask(NodeIdentity peer, PresenceCopy copy)
     {
         if (copy.Needs is { } from)

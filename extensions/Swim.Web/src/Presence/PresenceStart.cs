@@ -2,7 +2,10 @@ using Swim.Host;
 
 namespace Swim.Web.Presence;
 
-/// <summary>R28.6: a new instance copies the others' entries and then their leavers, and only then answers the application.</summary>
+/// <summary>
+/// R28.6: the start of presence. A new instance copies the other instances' entries and then their leavers, and only then answers the application. A
+/// leaver is a user who has no connection and waits out the leave delay.
+/// </summary>
 /// <param name="effects">The effects of the extension.</param>
 /// <param name="table">Has the entries of all instances.</param>
 /// <param name="peers">Has the copies.</param>
@@ -14,7 +17,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     /// <summary>The longest wait while pages arrive, which a large table on a busy machine can need.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
-    // An instance that has just crashed never sends its entries, and the leavers must still have time.
+    // How long to wait without a page before asking for leavers anyway. It is below MaxStall, because a crashed instance never sends its entries.
     private static readonly TimeSpan MaxStallOfCopies = TimeSpan.FromSeconds(3);
 
     private readonly StartupWait _wait = new(effects, MaxWait);
@@ -23,10 +26,10 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     private int? _unanswered;
     private bool _getsAllBatches;
 
-    /// <summary>Any thread may read it.</summary>
+    /// <summary>Whether the start is over, so that the application gets answers. Any thread may read it.</summary>
     public bool IsReady => _wait.IsOver;
 
-    /// <summary>Completes when it <see cref="IsReady"/>. Any thread may call it.</summary>
+    /// <summary>Completes when <see cref="IsReady"/> becomes true. Any thread may call it.</summary>
     public Task WaitAsync() => _wait.WaitAsync();
 
     public void Advance()
@@ -36,7 +39,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
             return;
         }
 
-        // A page can come before its writer knows the subscription, and then the batches in between are missing.
+        // A page can arrive before its sender knows of this instance's subscription, and the batches in between are then missing.
         if (_wait.KnowsPeers && !_getsAllBatches)
         {
             _getsAllBatches = true;
@@ -76,7 +79,10 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
             end => OnReply(peer, end)
         );
 
-    /// <summary>A late page is ignored, because it could bring back a user whose leave the application has seen.</summary>
+    /// <summary>
+    /// Adds a page of a peer's leavers, and requests the next page. A page that arrives after the start is ignored, because it could bring back a
+    /// user whom the application has seen leave.
+    /// </summary>
     private void OnReply(NodeIdentity peer, CallEnd end)
     {
         if (!IsReady && PresenceCodec.Read(end.Reply ?? default) is LeaverPage page)

@@ -10,11 +10,13 @@ internal class PresenceEntry
     /// <summary>R28.5: orders the data of a user's entries. It is 0 without data.</summary>
     public ulong Timestamp { get; set; }
 
-    /// <summary>The user's entry at another instance.</summary>
+    /// <summary>The next entry in the linked list of the same user's entries in this group.</summary>
     public PresenceEntry? Next { get; set; }
 }
 
-/// <summary>One user in one group, with the entries of all instances. One without entries is a leaver.</summary>
+/// <summary>
+/// One user in one group, with the entries of all instances. An attendee without entries is a leaver, who stays listed until the leave delay ends.
+/// </summary>
 internal sealed class Attendee(PresenceGroup group, string user)
 {
     public PresenceGroup Group => group;
@@ -22,7 +24,7 @@ internal sealed class Attendee(PresenceGroup group, string user)
     public PresenceEntry? First { get; set; }
     public string? Data { get; set; }
 
-    /// <summary>Its place among the leavers, while it is one.</summary>
+    /// <summary>The attendee's position among the leavers. It is valid only while the attendee is a leaver.</summary>
     public LeaverPlace Place { get; set; }
 
     public IEnumerable<PresenceEntry> Entries
@@ -53,7 +55,7 @@ internal sealed class PresenceGroup(string name)
         Attendees.TryGetValue(new(this, user), out var found) ? found : null;
 }
 
-/// <summary>Who is in which group, from the entries of all instances. Each change takes a time that is logarithmic in the size.</summary>
+/// <summary>Holds which user is in which group, from the entries of all instances. The cost of a change is logarithmic in the table's size.</summary>
 /// <param name="options">Has the delay of a leave, and the limit of leavers.</param>
 /// <param name="clock">The time in ticks.</param>
 /// <param name="changed">Is told each join, update and leave.</param>
@@ -63,7 +65,7 @@ internal sealed class PresenceTable(
     Action<SwimPresenceChange> changed
 )
 {
-    /// <summary>The group that each connection is in.</summary>
+    /// <summary>The name of the group of all online users, which every connection is in.</summary>
     public const string Online = "";
 
     private static readonly Comparer<Attendee> ByPlace = Comparer<Attendee>.Create(
@@ -109,7 +111,7 @@ internal sealed class PresenceTable(
         ChooseData(attendee);
     }
 
-    /// <summary>R28.4: a user whose last entry ends stays as a leaver, with the same data.</summary>
+    /// <summary>R28.4: removes an entry. A user whose last entry is removed stays as a leaver, with the same data.</summary>
     public void Remove(PresenceEntry entry)
     {
         var attendee = entry.Attendee;
@@ -133,7 +135,10 @@ internal sealed class PresenceTable(
         }
     }
 
-    /// <summary>R28.5: the choice does not depend on the order in which the entries have arrived, so all instances make the same.</summary>
+    /// <summary>
+    /// R28.5: gives a user the data of the newest entry. All instances choose the same data, because the choice does not depend on the order in which
+    /// the entries arrived.
+    /// </summary>
     public void ChooseData(Attendee attendee)
     {
         var newest = attendee.First!;
@@ -189,10 +194,10 @@ internal sealed class PresenceTable(
             );
     }
 
-    /// <summary>R28.6: takes over another instance's leaver, for the rest of its time.</summary>
+    /// <summary>R28.6: adds another instance's leaver for the rest of the leave delay, unless the user is already in that group.</summary>
     public void Inherit(LeaverContent leaver)
     {
-        // An instance that stops keeps leavers whose time is over.
+        // A stopping instance may send leavers whose delay is over, because such an instance no longer expires leavers.
         if (leaver.Remaining > TimeSpan.Zero && Find(leaver.Group, leaver.User) is null)
         {
             var remaining = leaver.Remaining < options.LeaveDelay ? leaver.Remaining : options.LeaveDelay;

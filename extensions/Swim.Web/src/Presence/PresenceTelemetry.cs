@@ -5,10 +5,10 @@ using Swim.Web.SignalR;
 
 namespace Swim.Web.Presence;
 
-/// <summary>The metrics and the log of presence, which name no user and no group. Each kind of entry is logged once in ten seconds.</summary>
+/// <summary>The metrics and the log of presence, which name no user and no group. Each kind of warning is logged at most once in ten seconds.</summary>
 internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger logger)
 {
-    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
+    /// <summary>The category of the log. It must not change when a type is renamed, because users filter their logs by it.</summary>
     public const string LogCategory = "Swim.Web.Presence.ClusterPresence";
 
     private readonly LogThrottle _throttle = new(member.Clock, TimeSpan.FromSeconds(10));
@@ -17,7 +17,7 @@ internal sealed partial class PresenceTelemetry(IMemberContext member, ILogger l
     private readonly Instruments _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
     private long _untracked;
 
-    /// <summary>The connections that have exceeded a limit.</summary>
+    /// <summary>The number of connections that were not tracked, because they exceeded a limit.</summary>
     public long Untracked => Interlocked.Read(ref _untracked);
 
     public void Observe(PresenceTable table, OwnEntries own) =>

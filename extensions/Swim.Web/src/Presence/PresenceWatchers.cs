@@ -88,7 +88,7 @@ internal sealed class PresenceWatchers
 
         public ChannelReader<SwimPresenceChange> Changes => _queue.Reader;
 
-        /// <summary>R28.8: a reset replaces all that a slow reader has not read.</summary>
+        /// <summary>R28.8: queues a change. If the queue is full, a reset replaces all unread changes.</summary>
         public void Tell(SwimPresenceChange change)
         {
             if (!_queue.Writer.TryWrite(change))

@@ -52,8 +52,9 @@ public sealed class SwimCircuitPresence : ISwimPresenceConnection
     }
 
     /// <summary>
-    /// The previous connection gives up the groups, because it may stay open until its timeout, and would miss a later leave. It gives up the
-    /// data only after a new connection has it, because the user would otherwise have none in between, or as a leaver.
+    /// Moves the circuit's data and groups to a new connection. The previous connection leaves the groups, because it may stay open until its
+    /// timeout, and would miss a later <see cref="Leave"/>. Its data is cleared only after a new connection has the data, because the user would
+    /// otherwise have no data in between, or during the leave delay.
     /// </summary>
     private void MoveTo(ISwimPresenceConnection? connection)
     {

@@ -52,7 +52,7 @@ public sealed class SwimPresenceOptions
         );
     }
 
-    /// <summary>The name of the messages. An application name that does not fit into it is replaced by its hash.</summary>
+    /// <summary>Returns the topic of presence's messages. A name that is too long or not ASCII is replaced by its hash.</summary>
     internal string TopicOf(string? applicationName)
     {
         var name = Name ?? applicationName ?? "default";

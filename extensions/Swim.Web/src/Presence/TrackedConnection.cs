@@ -62,7 +62,7 @@ internal sealed class TrackedConnection : ISwimPresenceHandle
         });
     }
 
-    /// <summary>The groups end first, so that a reader sees a user leave them before the user goes offline.</summary>
+    /// <summary>Ends the connection. The groups are left first, so that a reader sees a user leave the groups before the user goes offline.</summary>
     public void Dispose() =>
         Change(own =>
         {
