@@ -6,8 +6,8 @@ using System.Text;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// Names one count. Clients can choose the text of a key, so only a cryptographic hash of it is kept and sent. It has a fixed size, and no
-/// client can make it equal to that of another.
+/// Identifies one count. Only a cryptographic hash of the key's text is stored and sent, because clients can choose the text. The hash has a fixed
+/// size, and no client can make its hash equal to another client's.
 /// </summary>
 /// <param name="Table">The hash of the limit's name.</param>
 /// <param name="Digest">The hash of that name, the kind and the period of the rule, and the key.</param>
@@ -19,7 +19,7 @@ internal readonly record struct LimitKey(ulong Table, UInt128 Digest)
 
     public static ulong TableOf(string name) => (ulong)HashOf(name);
 
-    /// <summary>The number of permits is no part of the hash, so a count outlasts a change of its limit.</summary>
+    /// <summary>Hashes a key's text. The number of permits is no part of the hash, so a count outlasts a change of its limit.</summary>
     public static LimitKey Of(ulong table, LimitRule rule, string key) =>
         new(
             table,

@@ -3,13 +3,13 @@ namespace Swim.Web.RateLimiting;
 /// <summary>How the permits of a key come back.</summary>
 internal enum LimitKind : byte
 {
-    /// <summary>They come back when their segment leaves the window. A fixed window has one segment.</summary>
+    /// <summary>Permits come back when their segment leaves the window. A fixed window has one segment.</summary>
     Window = 1,
 
-    /// <summary>Some come back in each period.</summary>
+    /// <summary>A fixed number of permits comes back in each period.</summary>
     Bucket = 2,
 
-    /// <summary>They come back when their holder releases them.</summary>
+    /// <summary>Permits come back when their holder releases them.</summary>
     Concurrency = 3,
 }
 
@@ -23,13 +23,16 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
 {
     public const int MaxSegments = 3_600;
 
-    /// <summary>No process lives longer, so a longer window acts like this one. The bound keeps sums of ticks from overflowing.</summary>
+    /// <summary>
+    /// The longest window, in ticks, which keeps sums of ticks from overflowing. A longer window would act the same, because no process lives that
+    /// long.
+    /// </summary>
     public const long MaxWindow = 3_650 * TimeSpan.TicksPerDay;
 
     // The prefetched permits of all instances together are at most a 25th of what a period allows, which bounds the permits that expire unused.
     private const int PrefetchDivisor = 25;
 
-    // Microsoft's partitioned limiter refills its buckets this often.
+    // The intended interval between the steps of an even refill. Microsoft's partitioned limiter refills its buckets this often.
     private const long EvenStepTime = 100 * TimeSpan.TicksPerMillisecond;
 
     /// <summary>R27.10: whether a bucket gets its permits in many small steps, and not once in each period.</summary>
@@ -39,7 +42,7 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
     public int StepSize =>
         RefillsEvenly ? (int)Math.Clamp(Refill * EvenStepTime / Period, 1, Refill) : Refill;
 
-    /// <summary>The ticks between two such steps. It is rounded up, so the rate is never above that of the options.</summary>
+    /// <summary>The ticks between two refill steps. The value is rounded up, so the rate never exceeds the rate in the options.</summary>
     public long StepTime => StepSize == Refill ? Period : (((Period * StepSize) - 1) / Refill) + 1;
 
     public bool IsValid =>
@@ -80,7 +83,10 @@ internal readonly record struct LimitRule(LimitKind Kind, int Limit, long Period
             _ => 0,
         };
 
-    /// <summary>R27.4: what one instance allows by itself. It has room for at least one request of this size.</summary>
+    /// <summary>
+    /// R27.4: returns the rule for this instance's share of the limit, which applies while the owner does not answer. The share has room for at least
+    /// one request of this size.
+    /// </summary>
     public LimitRule LocalQuota(int instances, int permits)
     {
         var quota = this with { Limit = Math.Max(permits, PartOf(Limit)), Refill = PartOf(Refill) };

@@ -7,7 +7,7 @@ namespace Swim.Web.RateLimiting;
 /// <summary>The metrics and the log of the rate limiters. Neither names keys, which are often addresses or users.</summary>
 internal sealed partial class LimitTelemetry
 {
-    // The other kind of entry has the name of its limit, which is never empty.
+    // The throttle key of the warning about a silent owner. The other warning's key is the name of its limit, which is never empty.
     private const string SilentOwner = "";
 
     private readonly IExtensionEffects _effects;
@@ -50,7 +50,10 @@ internal sealed partial class LimitTelemetry
         }
     }
 
-    /// <summary>The owner has granted the permits of an attempt that could not wait for them, and no request has taken its place.</summary>
+    /// <summary>
+    /// Warns once that an <c>AttemptAcquire</c> failed without waiting although the owner then granted its permits, and that no request followed to
+    /// use them.
+    /// </summary>
     public void AttemptFailedEarly(LocalLimit limit)
     {
         if (_once.Allows(limit.Name))
@@ -59,7 +62,9 @@ internal sealed partial class LimitTelemetry
         }
     }
 
-    /// <summary>An instance counts for limits of which it has had no request yet. It cannot name these, and so leaves them out.</summary>
+    /// <summary>
+    /// Records that a full table has lost a count. A limit that has had no request at this instance is left out, because its name is unknown here.
+    /// </summary>
     public void Forgot(ulong table, int maxKeys)
     {
         if (!_tallies.TryGetValue(table, out var tally))

@@ -5,7 +5,7 @@ using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>One limit at one instance, since that started.</summary>
+/// <summary>The statistics of one limit at one instance, since that instance started.</summary>
 internal sealed record LimitReport(
     string Name,
     string Rule,
@@ -21,7 +21,7 @@ internal sealed record LimitReport(
 }
 
 /// <param name="Limits">The limits that have had requests at an instance.</param>
-/// <param name="SilentOwners">The number of instances that do not answer it.</param>
+/// <param name="SilentOwners">The number of owners that do not answer this instance.</param>
 internal sealed record LimitsReport(LimitReport[] Limits, int SilentOwners)
 {
     /// <summary>When the instance began to count; null in the report of a release that does not say.</summary>
@@ -124,7 +124,7 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
     private static string RulesOf(MemberLimit[] parts) =>
         string.Join("; ", parts.Select(part => part.Limit.Rule).Where(rule => rule.Length > 0).Distinct());
 
-    // The sums are doubles, because those of other members' numbers must not overflow.
+    // The sums are doubles, so that numbers from other members cannot make a sum overflow.
     private static TableLayout<MemberLimit[]> WithCounts(TableLayout<MemberLimit[]> layout) =>
         layout
             .Number("granted", "Granted", parts => parts.Sum(part => (double)part.Limit.Granted))

@@ -64,7 +64,7 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
     }
 }
 
-/// <summary>Finds the limits of an application by their names, without the lock.</summary>
+/// <summary>Finds the limits of an application by their names. Only the first use of a name takes the extension's lock.</summary>
 internal sealed class NamedLimits(
     ExtensionDriver<RateLimitExtension> driver,
     SwimRateLimitOptions options,

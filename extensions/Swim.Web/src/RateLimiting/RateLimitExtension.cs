@@ -4,8 +4,8 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// The rate limiters of one instance, by spec/rate-limits.md. It asks for permits through its <see cref="PermitClient"/>, and answers the other
-/// instances from the counts that it owns.
+/// The rate limiters of one instance, as spec/rate-limits.md describes. Each key has one owner, which is the instance that keeps the key's count.
+/// This extension asks owners for permits through its <see cref="PermitClient"/>, and answers the other instances from the counts that it owns.
 /// </summary>
 internal sealed class RateLimitExtension : Extension
 {
@@ -18,7 +18,7 @@ internal sealed class RateLimitExtension : Extension
     private const int SweptEntries = 2_048;
     private const long UpkeepTime = 250 * TimeSpan.TicksPerMillisecond;
 
-    // An application may read the statistics for each request, which must not double the calls to the owner.
+    // The least age of an answer before the statistics ask the owner again. Reading them for each request must not double the calls to the owner.
     private const long RefreshTime = 100 * TimeSpan.TicksPerMillisecond;
 
     private readonly Dictionary<string, LocalLimit> _limits = new(StringComparer.Ordinal);
@@ -48,7 +48,7 @@ internal sealed class RateLimitExtension : Extension
         );
     }
 
-    /// <summary>Any thread may use it for <see cref="PermitClient.TryDecideLocally"/>.</summary>
+    /// <summary>Decides this instance's requests. Any thread may use it for <see cref="PermitClient.TryDecideLocally"/>.</summary>
     public PermitClient Client { get; }
 
     /// <summary>Whether this instance counts its keys, and all others know that.</summary>
@@ -95,8 +95,8 @@ internal sealed class RateLimitExtension : Extension
     }
 
     /// <summary>
-    /// Returns the request, and the task of its end unless it has its result already. Any thread may call this. It takes the extension's lock
-    /// only if the key's own lock is not enough (R27.11).
+    /// Begins a request. Returns the request, and a task that completes with it; the task is null if the request already has its result. Any thread
+    /// may call this method, which takes the extension's lock only if the key's own lock is not enough (R27.11).
     /// </summary>
     public static (PermitRequest Request, Task? Ended) Acquire(
         ExtensionDriver<RateLimitExtension> driver,
@@ -141,11 +141,17 @@ internal sealed class RateLimitExtension : Extension
         return (request, request.BeginWaiting());
     }
 
-    /// <summary>Asks how many permits of a key are free. The request ends when its key knows that, or when the owner has not answered in time.</summary>
+    /// <summary>
+    /// Asks how many permits of a key are free. The request ends when the <see cref="LocalKey"/> has the answer, or when the owner has not answered
+    /// in time.
+    /// </summary>
     public PermitRequest Look(LocalLimit limit, LimitKey key, LimitRule rule) =>
         Client.Look(LocalKeyOf(limit, key, rule));
 
-    /// <summary>Returns what this instance knows of a key. That is exact at its owner. Elsewhere an answer for the next call is fetched.</summary>
+    /// <summary>
+    /// Returns what this instance knows of a key, which is exact if this instance is the owner. Otherwise an outdated answer is refreshed in the
+    /// background, for the next call.
+    /// </summary>
     public LocalKey Refreshed(LocalLimit limit, LimitKey key, LimitRule rule)
     {
         var local = LocalKeyOf(limit, key, rule);
@@ -282,7 +288,7 @@ internal sealed class RateLimitExtension : Extension
     {
         if (limit.Keys.Find(key) is not { } local)
         {
-            // If there is no room, all keys have requests in progress, whose number the server bounds.
+            // The key is added even without room, because then the keys have requests in progress, and the server bounds the number of requests.
             limit.Keys.MakeRoom(Now.Ticks);
             limit.Keys.Add(local = new LocalKey(limit, key, rule));
         }
@@ -320,7 +326,9 @@ internal sealed class RateLimitExtension : Extension
         return answers;
     }
 
-    /// <summary>The first call of a process is slow at both ends, so no request should be the one that waits for it.</summary>
+    /// <summary>
+    /// Sends an empty call to a new peer, because the first call of a process is slow at both ends, and no request should wait for that call.
+    /// </summary>
     private void WarmUp(NodeIdentity instance)
     {
         if (_roster.Peers.Find(instance) is { Link: null } peer)

@@ -3,14 +3,15 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// R27.3: moves counts between instances, so that a key has one count while instances join and leave.
+/// R27.3: moves counts between instances, so that a key has one count while instances join and leave. An instance's role is either owner, which keeps
+/// counts, or guest, which only asks for permits because the instance is joining or leaving.
 /// <para>
-/// Each instance tells the others its role, and repeats that until they confirm it. An instance that learns of a new role first gives up the
-/// counts that are no longer its own, and confirms the role behind them on the same channel. So a new owner that has all confirmations also has
-/// all its counts, and only then does it begin to count.
+/// Each instance tells the others its role, and repeats the message until they confirm the role. An instance that learns of a new role first sends
+/// away the counts that it no longer owns, and then confirms the role on the same channel. So a new owner that has all confirmations also has all its
+/// counts, and only then begins to count.
 /// </para>
 /// </summary>
-/// <param name="counts">The counts of this one.</param>
+/// <param name="counts">The counts that this instance keeps.</param>
 /// <param name="moved">Is called when keys have another owner.</param>
 internal sealed class CountHandover(
     IExtensionEffects effects,
@@ -22,7 +23,7 @@ internal sealed class CountHandover(
     /// <summary>How long an instance waits for a confirmation or for counts.</summary>
     public const long MaxWait = 2 * TimeSpan.TicksPerSecond;
 
-    // The metadata of a new member arrives within this time. A member may have none, so a stop must not wait much longer.
+    // How long a stop waits for a new member's metadata. The metadata arrives within this time, and the wait is short because a member may have none.
     private const long MetadataTime = 500 * TimeSpan.TicksPerMillisecond;
 
     private const long RepeatTime = 250 * TimeSpan.TicksPerMillisecond;
@@ -35,13 +36,13 @@ internal sealed class CountHandover(
     private bool _areRolesNew;
     private bool _hasForeignCounts;
 
-    /// <summary>Whether another instance may still ask this one, although it is no owner.</summary>
+    /// <summary>Whether another instance still takes this instance for an owner, and so may ask it for permits, although this instance is a guest.</summary>
     public bool IsStillAsked =>
         Self.Role == LimitRole.Guest && roster.Peers.All.Any(peer => peer.Seen == LimitRole.Owner);
 
     /// <summary>
-    /// Whether no instance can take the counts yet, although a new member may turn out to be one. A new instance is healthy a moment before the
-    /// others have its metadata, and a deployment stops its predecessor at that moment.
+    /// Whether the stop should wait because no other instance can take the counts yet, but a new member may turn out to have rate limiters. A new
+    /// instance is healthy shortly before the others have its metadata, and a deployment stops the old instance just then.
     /// </summary>
     public bool AwaitsHeir =>
         Now < _awaitsMetadataUntil
@@ -57,7 +58,7 @@ internal sealed class CountHandover(
 
     private long Now => effects.Now.Ticks;
 
-    /// <summary>Follows the members that have rate limiters.</summary>
+    /// <summary>Updates the roster from the active members that have rate limiters.</summary>
     public void ReadMembers()
     {
         if (effects.View.Snapshot is not { } snapshot)
@@ -69,7 +70,7 @@ internal sealed class CountHandover(
             snapshot.Members.Count > _memberCount ? Now + MetadataTime : _awaitsMetadataUntil;
         _memberCount = snapshot.Members.Count;
 
-        // To the others a renewed identity is a new instance, so it introduces itself again.
+        // A member with a renewed identity is a new instance to the others, so the member announces its role again.
         if (snapshot.Identity != Self.Identity)
         {
             counts.Release(Self.Id);
@@ -81,7 +82,7 @@ internal sealed class CountHandover(
 
         _areRolesNew |= roster.Peers.Update([.. effects.Topic.Receivers.Where(IsActive)]);
 
-        // No instance tells its role to one that has left, and a guest either becomes an owner or leaves within moments.
+        // This instance has left, so no peer tells it of roles. All peers are taken for owners, because a guest soon becomes an owner or leaves.
         foreach (var peer in snapshot.HasLeft ? roster.Peers.All : [])
         {
             _areRolesNew |= peer.Role != LimitRole.Owner;
@@ -116,7 +117,7 @@ internal sealed class CountHandover(
             ReadMembers();
         }
 
-        // A sender that gossip has not brought yet repeats its role.
+        // A sender that gossip has not introduced yet can be ignored, because the sender repeats its role.
         if (roster.Peers.Find(sender) is { } peer)
         {
             if (handover is { IsLast: true, IsUnconfirmed: true })
@@ -150,7 +151,9 @@ internal sealed class CountHandover(
         Advance();
     }
 
-    /// <summary>Takes the role that is due, gives up the counts of other owners, and tells the instances that lack something.</summary>
+    /// <summary>
+    /// Updates this instance's role, sends away the counts that now have another owner, and tells the role to the peers that need to hear it.
+    /// </summary>
     public void Advance()
     {
         ChooseRole();
@@ -192,12 +195,15 @@ internal sealed class CountHandover(
         }
     }
 
-    /// <summary>The sender may not have known of the latest change. The next <see cref="Advance"/> then gives the count to its owner.</summary>
+    /// <summary>
+    /// Notes that a received count belongs to another owner, so that the next <see cref="Advance"/> passes the count on. The sender may not have
+    /// known of the latest change of owners.
+    /// </summary>
     private void PassOnIfForeign(LimitKey key) => _hasForeignCounts |= roster.OwnerOf(key) != Self;
 
     private void ChooseRole()
     {
-        // The topic learns of the members after the view. Before that, this instance would take itself for the only one.
+        // The topic learns of the members later than the view does. Until then, this instance would take itself for the only instance.
         var hasJoined =
             effects.View is { Phase: MemberPhase.Joined } view
             && (_joinedAt is not null || effects.Topic.IsReady || !view.HasChannels);
@@ -209,7 +215,7 @@ internal sealed class CountHandover(
 
         _joinedAt = hasJoined && !_isEnding ? _joinedAt ?? Now : null;
 
-        // An instance that does not know a new owner yet could not ask it, so all must have confirmed the guest first.
+        // All peers must have confirmed this instance as a guest first, because a peer could not ask an owner that it does not know.
         var isKnown =
             Self.Role == LimitRole.Owner || roster.Peers.All.All(peer => peer.Seen == LimitRole.Guest);
         var role =

@@ -3,14 +3,17 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// R27.5: frees the permits of the instances that have ended. The member tells the extension of the end of an instance that has sent it a role.
-/// An instance that has left before this one started only ever calls it, so this class watches such callers.
+/// R27.5: frees the concurrency permits of the instances that have ended. The member reports the end only of an instance that has sent its role. An
+/// instance that left before this instance started sends no role and only makes calls, so this class watches such callers.
 /// </summary>
 internal sealed class EndedHolders(IExtensionEffects effects, OwnedCounts counts)
 {
     private readonly Dictionary<NodeIdentity, long> _calledAt = [];
 
-    /// <summary>One that has left still finishes its requests, and releases their permits itself.</summary>
+    /// <summary>
+    /// Frees an instance's permits if the instance has ended, is silent or was removed. An instance that has only left keeps its permits, because it
+    /// still finishes its requests and releases the permits itself.
+    /// </summary>
     public void Review(NodeIdentity instance)
     {
         if (
@@ -33,7 +36,7 @@ internal sealed class EndedHolders(IExtensionEffects effects, OwnedCounts counts
         {
             Review(caller);
 
-            // Its permits have expired.
+            // The caller's permits have expired by now, so the caller need not be watched any longer.
             if (effects.Now.Ticks >= calledAt + ConcurrencyCount.Lifetime)
             {
                 _calledAt.Remove(caller);

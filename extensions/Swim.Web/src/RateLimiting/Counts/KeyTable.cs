@@ -8,13 +8,15 @@ internal interface IKeyEntry
 {
     LimitKey Key { get; }
 
-    /// <summary>What is lost with this entry. At zero it is removed, below one it may be evicted, and from one on it stays.</summary>
+    /// <summary>
+    /// Returns how much would be lost with this entry. At zero the entry has expired, below one it may be evicted, and at one or more it must stay.
+    /// </summary>
     double WorthAt(long now);
 }
 
 /// <summary>
-/// R27.6: the keys of one limit. A hand moves round the entries. It removes those that have expired. A full table evicts the one of least
-/// worth in a small sample, so no step reads the whole table.
+/// R27.6: the keys of one limit. A cursor, <c>_hand</c>, cycles through the entries and removes the expired entries. A full table evicts the entry of
+/// least worth in a small sample, so neither step reads the whole table.
 /// </summary>
 internal sealed class KeyTable<T>(int capacity)
     where T : class, IKeyEntry
@@ -30,7 +32,7 @@ internal sealed class KeyTable<T>(int capacity)
 
     public IReadOnlyList<T> Entries => _entries;
 
-    /// <summary>Any thread may call this. The entry stays in the table while that thread holds the key's lock.</summary>
+    /// <summary>Returns a key's entry, or null. Any thread may call this. The entry stays in the table while that thread holds the key's lock.</summary>
     public T? Find(LimitKey key) => _byDigest.TryGetValue(key.Digest, out var entry) ? entry : null;
 
     /// <summary>Adds the entry of a new key, whether there is room or not.</summary>
@@ -40,7 +42,9 @@ internal sealed class KeyTable<T>(int capacity)
         _entries.Add(entry);
     }
 
-    /// <summary>Makes room for one more entry, and returns the worth of what it has evicted for that. That is null if there is no room.</summary>
+    /// <summary>
+    /// Makes room for one more entry. Returns the worth of the evicted entry, zero if the table was not full, or null if no entry can be evicted.
+    /// </summary>
     public double? MakeRoom(long now)
     {
         if (Count < capacity)
@@ -52,7 +56,7 @@ internal sealed class KeyTable<T>(int capacity)
 
         for (var i = 0; i < Sample && least > 0; i++)
         {
-            // The sample is scattered, because neighbours have come at the same time, and so may all be at their limit.
+            // The sample is scattered, because neighbouring entries were added at the same time, and so may all be at their limit.
             var next = (int)(KeyHash.Of(_draws++).Value % (ulong)Count);
             using var held = KeyLocks.Enter(_entries[next].Key);
 
@@ -114,10 +118,10 @@ internal sealed class KeyTable<T>(int capacity)
         }
     }
 
-    // It moves towards the first entry, so that the last one, which fills a gap, has been looked at already.
+    // The cursor moves towards the first entry, so that the last entry, which fills the gap of a removed entry, has been looked at already.
     private int Advance() => _hand = (_hand > 0 && _hand <= Count ? _hand : Count) - 1;
 
-    /// <summary>The caller holds the lock of the entry's key.</summary>
+    /// <summary>Removes an entry, and moves the last entry into its place. The caller holds the lock of the removed entry's key.</summary>
     private void RemoveAt(int place)
     {
         _byDigest.TryRemove(_entries[place].Key.Digest, out _);

@@ -7,7 +7,7 @@ namespace Swim.Web.RateLimiting;
 /// <param name="forgot">Is called with the table when a count is lost, because that table is full.</param>
 internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
 {
-    /// <summary>Several applications may be in one cluster, each with its own limits.</summary>
+    /// <summary>The most limits for which this instance keeps counts. Several applications may be in one cluster, each with its own limits.</summary>
     public const int MaxTables = 1_024;
 
     private readonly ConcurrentDictionary<ulong, KeyTable<PermitCount>> _tables = new(
@@ -26,7 +26,9 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
         return count.Decide(acquire, asker, now);
     }
 
-    /// <summary>R27.11: any thread may call this. It returns null unless the key has a count with that rule.</summary>
+    /// <summary>
+    /// R27.11: decides a request by an existing count. Returns null unless the key has a count with the request's rule. Any thread may call this.
+    /// </summary>
     public Answer? TryDecide(AcquireRequest acquire, ulong asker, long now)
     {
         using var held = KeyLocks.Enter(acquire.Key);
@@ -42,7 +44,7 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
         count.Add(usage, now);
     }
 
-    /// <summary>Counts permits that another instance has given up.</summary>
+    /// <summary>Adds permits that a former owner has handed over.</summary>
     public void Import(PermitUse usage, long now)
     {
         var count = CountOf(usage.Key, usage.Rule, now);
@@ -103,7 +105,10 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
         }
     }
 
-    /// <summary>A count for which there is no room is returned without being kept, so its request is granted.</summary>
+    /// <summary>
+    /// Returns a key's count, and creates the count if needed. A count for which there is no room is returned without being stored, so its request is
+    /// granted.
+    /// </summary>
     private PermitCount CountOf(LimitKey key, LimitRule rule, long now)
     {
         if (!_tables.TryGetValue(key.Table, out var table) && _tables.Count < MaxTables)
@@ -115,7 +120,7 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
         {
             using var held = KeyLocks.Enter(key);
 
-            // The hash of a key covers the kind and the period, so only a damaged message can differ in these.
+            // A key's hash covers the kind, the period and the segments, so these differ only in a damaged message.
             if (
                 (known.Rule.Kind, known.Rule.Period, known.Rule.Segments)
                 != (rule.Kind, rule.Period, rule.Segments)
@@ -124,7 +129,7 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
                 return PermitCount.Create(key, rule);
             }
 
-            // R27.10: members of the first release cannot ask for an even refill, and would otherwise wait while the others take all tokens.
+            // R27.10: an even refill stays on, because members of the first release cannot ask for it, and would wait while the others take all tokens.
             known.Rule = rule with
             {
                 RefillsEvenly = rule.RefillsEvenly || known.Rule.RefillsEvenly,

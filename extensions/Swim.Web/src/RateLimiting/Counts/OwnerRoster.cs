@@ -4,7 +4,7 @@ using Swim.Partitioning;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>What this instance knows of another that has rate limiters.</summary>
+/// <summary>What this instance knows of another instance that has rate limiters.</summary>
 internal sealed class LimitPeer(NodeIdentity identity)
 {
     public NodeIdentity Identity => identity;
@@ -35,7 +35,9 @@ internal sealed class LimitPeer(NodeIdentity identity)
     }
 }
 
-/// <summary>R27.1: the instances with rate limiters, and the owner of each shard of the keys.</summary>
+/// <summary>
+/// R27.1: the instances with rate limiters, and the owner of each shard. A shard is a fixed part of all keys, and its owner keeps their counts.
+/// </summary>
 internal sealed class OwnerRoster
 {
     private readonly LimitPeer?[] _owners = new LimitPeer?[LimitKey.Shards];
@@ -50,7 +52,7 @@ internal sealed class OwnerRoster
     /// <summary>R27.3: whether this instance is an owner, and no counts are on their way to it.</summary>
     public bool IsCounting { get; set; }
 
-    /// <summary>Returns null while no instance is known to be an owner.</summary>
+    /// <summary>Returns the owner of a key; null while no instance is known to be an owner.</summary>
     public LimitPeer? OwnerOf(LimitKey key) => _owners[key.Shard];
 
     public bool Counts(LimitKey key) => IsCounting && OwnerOf(key) == Self;
@@ -58,7 +60,7 @@ internal sealed class OwnerRoster
     /// <summary>Gives each shard to the owner with the highest hash for it, and returns whether any has moved.</summary>
     public bool Assign()
     {
-        // A new instance knows the members before they have told it their roles. Most of them are owners, so it asks them at once.
+        // A new instance knows its peers before their roles. A guest takes such peers for owners, as most are, so that it can ask them at once.
         var unknown = Self.Role == LimitRole.Guest ? LimitRole.Owner : LimitRole.Guest;
         var owners = Peers
             .All.Append(Self)

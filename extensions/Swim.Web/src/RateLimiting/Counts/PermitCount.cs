@@ -13,7 +13,7 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
     /// <summary>The rule of the latest request, because a deployment may change the limit.</summary>
     public LimitRule Rule { get; set; } = rule;
 
-    /// <summary>Null until a queue has waited for the key.</summary>
+    /// <summary>The instances whose queues wait for this key; null until a queue has waited.</summary>
     protected WaitingLine? Line { get; private set; }
 
     public static PermitCount Create(LimitKey key, LimitRule rule) =>
@@ -24,16 +24,16 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
             _ => new ConcurrencyCount(key, rule),
         };
 
-    /// <summary>Drops what has expired, and returns the rest. The other methods rely on a call of this at the same time.</summary>
+    /// <summary>Drops the expired permits, and returns the number still in use. Call this method before the others, with the same time.</summary>
     public abstract long UsedAt(long now);
 
-    /// <summary>Counts permits whether they fit or not.</summary>
+    /// <summary>Adds permits to the count, even beyond the limit.</summary>
     public abstract void Add(PermitUse usage, long now);
 
     /// <summary>Counts permits that another count has exported.</summary>
     public virtual void Import(PermitUse usage, long now) => Add(usage, now);
 
-    /// <summary>Returns what another count must import to be the same.</summary>
+    /// <summary>Returns the permits in use, in the form that the next owner imports.</summary>
     public abstract IEnumerable<PermitUse> Export(long now);
 
     public virtual double WorthAt(long now)
@@ -87,7 +87,7 @@ internal abstract class PermitCount(LimitKey key, LimitRule rule) : IKeyEntry
     protected abstract long RestOfPeriod(long now);
 }
 
-/// <summary>A fixed or a sliding window. Its segments begin with the first permit after it was empty.</summary>
+/// <summary>A fixed or a sliding window. The segments are timed from the first permit that is taken while the window is empty.</summary>
 internal sealed class WindowCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
 {
     // These are the segments in which permits were taken, the oldest first.
@@ -107,7 +107,9 @@ internal sealed class WindowCount(LimitKey key, LimitRule rule) : PermitCount(ke
         return _used;
     }
 
-    /// <summary>Permits from before the newest segment are counted in that one, so they never come back early.</summary>
+    /// <summary>
+    /// Adds permits to the count. Permits that are older than the newest segment are added to the newest segment, so they never come back early.
+    /// </summary>
     public override void Add(PermitUse usage, long now)
     {
         if (usage.Age >= Rule.Window || usage.Permits == 0)
@@ -152,7 +154,7 @@ internal sealed class WindowCount(LimitKey key, LimitRule rule) : PermitCount(ke
         _segments is [.., var newest] ? time - ((time - newest.Start) % Rule.Period) : time;
 }
 
-/// <summary>A token bucket, kept as the tokens that it lacks. Its refills begin with the first permit after it was full.</summary>
+/// <summary>A token bucket, stored as the number of missing tokens. The refills are timed from the first permit that is taken from the full bucket.</summary>
 internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
 {
     private long _used;
@@ -191,12 +193,12 @@ internal sealed class BucketCount(LimitKey key, LimitRule rule) : PermitCount(ke
 /// <summary>R27.5: the permits that each instance holds, according to its last report.</summary>
 internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCount(key, rule)
 {
-    /// <summary>How long permits are counted without a report of their holder.</summary>
+    /// <summary>How long permits stay in the count without a new report from their holder.</summary>
     public const long Lifetime = 10 * TimeSpan.TicksPerSecond;
 
     public const long PrefetchTime = TimeSpan.TicksPerSecond;
 
-    // A holder of no permits is kept too, so that an older number from the previous owner does not replace its report.
+    // A holder with zero permits is kept too, so that an outdated number from the previous owner does not replace the holder's report.
     private readonly List<Holding> _holders = new(1);
 
     public override long UsedAt(long now)
@@ -225,8 +227,8 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
         Keep(new Holding(usage.Holder, usage.Permits, now - usage.Age, IsDirect: true));
 
     /// <summary>
-    /// An age lacks the time that its messages were under way, so it cannot tell which of two numbers is newer. A number from a former owner
-    /// therefore replaces an earlier one of that kind, but never the holder's own report or a grant of this instance.
+    /// Stores a holder's number of permits from a former owner. That number replaces an earlier imported number, but never the holder's own report or
+    /// a grant of this instance. Ages cannot tell which number is newer, because an age omits the time that its messages were under way.
     /// </summary>
     public override void Import(PermitUse usage, long now)
     {
@@ -238,7 +240,10 @@ internal sealed class ConcurrencyCount(LimitKey key, LimitRule rule) : PermitCou
         }
     }
 
-    /// <summary>It includes the holders of no permits, because their last release may have come here after their earlier number had left.</summary>
+    /// <summary>
+    /// Returns each holder's permits. Holders with zero permits are included, because a holder's last release may have arrived here after its earlier
+    /// number was handed over.
+    /// </summary>
     public override IEnumerable<PermitUse> Export(long now) =>
         _holders.Select(one => new PermitUse(Key, Rule, one.Permits, now - one.ReportedAt, one.Holder));
 

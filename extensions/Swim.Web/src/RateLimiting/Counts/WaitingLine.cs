@@ -1,8 +1,8 @@
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// R27.7: the instances whose queues wait for a key. The owner's own queue needs no round trip, so without this line it would take all permits
-/// that come back.
+/// R27.7: the instances whose queues wait for a key's permits, each with a place in this line. Without the line, the owner's own queue would take all
+/// permits that come back, because that queue needs no round trip.
 /// </summary>
 /// <remarks>
 /// This is fair queueing. Each place counts the permits that its instance was served. A place is in front of another if it was served less, or
@@ -15,7 +15,7 @@ namespace Swim.Web.RateLimiting;
 /// </remarks>
 internal sealed class WaitingLine
 {
-    // An instance loses its place if it is this late with its next request.
+    // An instance loses its place if its next request is late by this time.
     private const long MaxWait = 100 * TimeSpan.TicksPerMillisecond;
 
     // The place that has waited longest is first.
@@ -34,8 +34,8 @@ internal sealed class WaitingLine
     }
 
     /// <summary>
-    /// The permits that are kept for the instances in front. A request that cannot wait leaves them only the permits of their refused requests,
-    /// because its own refusal would be final.
+    /// Returns the number of permits that are reserved for the instances in front of the asker. For a request that cannot wait, only the permits of
+    /// their refused requests are reserved, because that request's refusal would be final.
     /// </summary>
     public long PermitsAheadOf(ulong asker, AcquireRequest acquire, long now)
     {
@@ -72,7 +72,7 @@ internal sealed class WaitingLine
 
     public void NoteRefusal(ulong asker, AcquireRequest acquire, long wait, long now)
     {
-        // A queue can grow during a long wait, and its instance tells that only with its next request.
+        // A queue can grow during a long wait, and the owner learns of the growth only with the instance's next request.
         var wantsShare = acquire.HasMore || wait > PermitCount.PollTime;
         var place = new Place(asker, ServedOf(asker), Math.Max(acquire.Permits, 1), now + wait, wantsShare);
 
@@ -86,7 +86,10 @@ internal sealed class WaitingLine
         }
     }
 
-    /// <summary>An instance whose queue is empty keeps its count for a moment, because its callers may come back at once.</summary>
+    /// <summary>
+    /// Records a grant, and moves the instance to the end of the list. An instance whose queue is empty keeps its place for a short time, because its
+    /// callers may ask again at once.
+    /// </summary>
     public void NoteGrant(ulong asker, AcquireRequest acquire, int permits, long now)
     {
         if (IsEmptyAt(now))
@@ -98,7 +101,7 @@ internal sealed class WaitingLine
         _places.RemoveAll(place => place.Asker == asker);
         _places.Add(new Place(asker, served, Permits: 0, now, acquire.HasMore));
 
-        // An instance is owed about one share at most, so that a slow one does not hold the others to its pace.
+        // An instance may lag by about one share at most, so that a slow instance does not hold the others to its pace.
         var least = served - (acquire.Rule.Limit / _places.Count) - 1;
 
         for (var index = 0; index < _places.Count; index++)
@@ -109,7 +112,7 @@ internal sealed class WaitingLine
         }
     }
 
-    /// <summary>Under a limit of concurrency, an instance counts as served the permits that it holds now.</summary>
+    /// <summary>Sets an instance's served permits to the number that it holds now, which is the measure under a concurrency limit.</summary>
     public void NoteHeld(ulong holder, int permits)
     {
         if (IndexOf(holder) is >= 0 and var index)
@@ -120,14 +123,14 @@ internal sealed class WaitingLine
 
     private int IndexOf(ulong asker) => _places.FindIndex(place => place.Asker == asker);
 
-    /// <summary>An instance without a place begins level with the one that was served most.</summary>
+    /// <summary>Returns the permits that an instance was served. An instance without a place begins level with the instance that was served most.</summary>
     private long ServedOf(ulong asker) =>
         IndexOf(asker) is >= 0 and var index
             ? _places[index].Served
             : _places.Select(place => place.Served).DefaultIfEmpty().Max();
 
     /// <param name="Asker">The id of the instance.</param>
-    /// <param name="Served">The permits that it has got. Only the differences between places matter.</param>
+    /// <param name="Served">The permits that the instance was granted. Only the differences between places matter.</param>
     /// <param name="Permits">The size of its refused request; zero after a grant.</param>
     /// <param name="DueAt">When it is expected to ask again.</param>
     /// <param name="WantsShare">Whether its queue may have further requests.</param>

@@ -21,7 +21,7 @@ internal sealed record LimitSource(
 
     public bool IgnoresCase { get; init; }
 
-    /// <summary>Tells whether the middleware makes no attempts, so that those of a request are the application's own.</summary>
+    /// <summary>Tells whether the middleware has a <see cref="SinglePassLimiter"/>. If so, every attempt during a request comes from the application.</summary>
     public SinglePassUse? SinglePass { get; init; }
 }
 
@@ -29,7 +29,7 @@ internal sealed record LimitSource(
 internal abstract class ClusterLimiter(LimitSource source, string keyText, LimiterOptions options)
     : RateLimiter
 {
-    // The extension ends each wait for an owner much sooner, unless the application has given it a clock that stands still.
+    // The longest that a thread blocks for an owner. The extension ends the wait much sooner, unless the application's clock stands still.
     private static readonly TimeSpan LongestBlock = TimeSpan.FromSeconds(5);
 
     private CancellationTokenSource? _disposed;
@@ -37,7 +37,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
 
     protected bool HasQueuedRequests => Volatile.Read(ref _queued) > 0;
 
-    /// <summary>Whether a disposal only means that a partitioned limiter has dropped it as idle, while it may still be in use.</summary>
+    /// <summary>Whether a partitioned limiter may dispose this limiter as idle while it is still in use. Such a disposal ends no waits.</summary>
     protected bool IsDropped { get; set; }
 
     protected LimitSource Source => source;
@@ -46,7 +46,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
 
     protected bool IsDisposed => Volatile.Read(ref _disposed)?.IsCancellationRequested == true;
 
-    // It is made at its first use, because most limiters of partitions never queue a request.
+    // The source is created at its first use, because most limiters of partitions never queue a request.
     private CancellationTokenSource Disposed => LazyInitializer.EnsureInitialized(ref _disposed, () => new());
 
     public override RateLimiterStatistics GetStatistics()
@@ -93,7 +93,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
             RequestAttempts.Of(context).Note(request);
         }
 
-        // The middleware repeats an attempt that has failed, and only that repetition may show.
+        // The middleware repeats a failed attempt, so only the repetition may affect the statistics and the response.
         var isFinal =
             request.Result == PermitResult.Granted
             || (request.Result == PermitResult.Refused && context is null);
@@ -124,7 +124,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     {
         if (!IsDropped)
         {
-            // All its waits end under one hold of the lock, so that none of them is granted the permits that an earlier one has waited for.
+            // All waits end under one hold of the lock, so that no request is granted the permits that an earlier request was waiting for.
             using var scope = source.Driver.Enter();
             Disposed.Cancel();
         }
@@ -132,7 +132,10 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         base.Dispose(disposing);
     }
 
-    /// <summary>R27.9: the first instance has released its permits of concurrency before it forwarded the request, so those are taken again.</summary>
+    /// <summary>
+    /// R27.9: whether the instance that forwarded this request has already counted the request for this key. That never holds for concurrency,
+    /// because the forwarding instance releases its permits first.
+    /// </summary>
     private bool WasCounted(HttpContext? context) =>
         options.Rule.Kind != LimitKind.Concurrency
         && context?.Features.Get<RequestFlags>()?.Elsewhere.Contains((ulong)Key.Digest) == true;
@@ -140,7 +143,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     private bool IsRepetitionOfGrant(HttpContext? context, int permitCount) =>
         context?.Features.Get<RequestAttempts>()?.TryReuseGrant(Key, permitCount, source.Warnings) == true;
 
-    /// <summary>Returns the request, and the task of its end unless it has its result already.</summary>
+    /// <summary>Begins a request. Returns the request, and a task that completes with it; the task is null if the request already has its result.</summary>
     private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait) =>
         RateLimitExtension.Acquire(source.Driver, source.Limit, Key, options.Rule, permits, queue, canWait);
 
@@ -151,7 +154,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         return (request, request.BeginWaiting());
     }
 
-    /// <summary>The answer arrives on the member's own threads, so this wait needs no thread of the pool to end.</summary>
+    /// <summary>Blocks until a request has its result. The wait needs no pool thread to end, because the answer arrives on the member's own threads.</summary>
     private PermitRequest Block((PermitRequest Request, Task? Ended) begun)
     {
         if (begun.Ended?.Wait(LongestBlock) == false)
@@ -245,7 +248,10 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
 internal sealed class PartitionLimiter(LimitSource source, string keyText, LimiterOptions options)
     : ClusterLimiter(source, keyText, options)
 {
-    /// <summary>The partitioned limiter disposes it right after this call, while another thread may have just begun to use it.</summary>
+    /// <summary>
+    /// Reports the limiter as idle whenever its queue is empty. The partitioned limiter disposes this limiter right after such a call, while another
+    /// thread may have just begun to use it.
+    /// </summary>
     public override TimeSpan? IdleDuration
     {
         get

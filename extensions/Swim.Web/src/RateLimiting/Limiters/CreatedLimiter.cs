@@ -28,7 +28,9 @@ internal class CreatedLimiter(LimitSource source, string keyText, LimiterOptions
         base.Require(permitCount);
     }
 
-    /// <summary>Requests that have waited continue on the thread pool, so an earlier one can come here after a later one.</summary>
+    /// <summary>
+    /// Notes a grant for <see cref="IdleDuration"/>. Grants can be noted out of order, because requests that have waited continue on the thread pool.
+    /// </summary>
     protected override void NoteGranted(PermitRequest request)
     {
         lock (_lock)
@@ -49,8 +51,8 @@ internal class CreatedLimiter(LimitSource source, string keyText, LimiterOptions
 }
 
 /// <summary>
-/// A limiter that was created without a key. Several of these share one count, which is probably a mistake if they are many, or if they are
-/// partitions. Only a partitioned limiter reads <c>IdleDuration</c> in practice, so that shows a partition.
+/// A limiter that was created without a key. Several such limiters share one count, which is probably a mistake if they are many, or if they are
+/// partitions. A read of <c>IdleDuration</c> identifies a partition, because in practice only a partitioned limiter reads that property.
 /// </summary>
 internal sealed class KeylessLimiter : CreatedLimiter
 {
@@ -64,8 +66,8 @@ internal sealed class KeylessLimiter : CreatedLimiter
         : base(source, "", options) => source.Warnings.NoteKeyless(this, Key, isPartition: false);
 
     /// <summary>
-    /// Where a chain reports the idle time of any of its limiters, this one is never idle. A partitioned limiter would otherwise drop the
-    /// chain, and with it the counts of the chain's other limiters. Elsewhere, never being idle would keep every chain for ever.
+    /// Returns null on a runtime where a chain is idle if any of its limiters is, because a partitioned limiter would otherwise drop the chain, and
+    /// with it the counts of the chain's other limiters. Returns the real idle time on other runtimes, where null would keep every chain for ever.
     /// </summary>
     public override TimeSpan? IdleDuration
     {
@@ -73,7 +75,7 @@ internal sealed class KeylessLimiter : CreatedLimiter
         {
             Source.Warnings.NoteKeyless(this, Key, isPartition: true);
 
-            // The chain may be dropped for its other limiters, and dispose this one, which other chains still use.
+            // The chain may be dropped because its other limiters are idle, and then disposes this limiter, which other chains still use.
             var idle = base.IdleDuration;
             IsDropped |= idle > DropTime;
             return ChainsWaitForAll ? idle : null;
@@ -86,7 +88,10 @@ internal sealed class KeylessLimiter : CreatedLimiter
         base.Dispose(disposing);
     }
 
-    /// <summary>It tries a chain instead of reading the runtime's version, because a patch or a package can bring the later rule.</summary>
+    /// <summary>
+    /// Whether one busy limiter keeps a chain from being idle. The method tries a chain instead of reading the runtime's version, because a patch or
+    /// a package can bring the newer behaviour.
+    /// </summary>
     private static bool IsChainBusyWithOneLimiter()
     {
         using var idle = new ConcurrencyLimiter(new() { PermitLimit = 1 });

@@ -40,7 +40,7 @@ internal sealed class SinglePassUse
 {
     public bool IsSeen { get; private set; }
 
-    // Each request calls this, and a write would take the cache line from the other processors.
+    // The flag is written only once, because each request calls this method, and a write would invalidate the other processors' cache line.
     public void Note()
     {
         if (!IsSeen)
@@ -51,8 +51,9 @@ internal sealed class SinglePassUse
 }
 
 /// <summary>
-/// R27.8: stands in for the global limiter of the middleware, which may be null. The middleware first attempts all limiters of a request, and if one
-/// needs a round trip, it acquires them all again. Those before that one would count the request twice, so this lets no attempt through.
+/// R27.8: wraps the middleware's global limiter, which may be null, and fails every attempt. The middleware first attempts all limiters of a request,
+/// and acquires them all again if one limiter needs a round trip. The limiters before that limiter would then count the request twice. Failing the
+/// first attempt makes the middleware acquire each limiter only once.
 /// </summary>
 internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? global, SinglePassUse use)
     : PartitionedRateLimiter<HttpContext>

@@ -43,7 +43,9 @@ internal readonly record struct LimiterOptions(LimitRule Rule, QueueRule Queue)
         return OfBucket(options, refillsEvenly: false);
     }
 
-    /// <summary>R27.10: Microsoft's partitions and policies give no bucket its own timer.</summary>
+    /// <summary>
+    /// R27.10: returns the options of a bucket that refills evenly, as in Microsoft's partitions and policies, where no bucket has its own timer.
+    /// </summary>
     public static LimiterOptions OfPartition(TokenBucketRateLimiterOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -33,7 +33,10 @@ internal static class PermitLeases
             _ => new Refusal(RoundUp(request.RetryAfter), "The limit of all instances is reached."),
         };
 
-    /// <summary>Applications cut this time to whole seconds for their header, and a client that came back early would be refused again.</summary>
+    /// <summary>
+    /// Rounds a wait up to whole seconds, because applications truncate the wait for their header, and a client that came back early would be refused
+    /// again.
+    /// </summary>
     private static TimeSpan RoundUp(long ticks) =>
         TimeSpan.FromSeconds(((Math.Max(ticks, 1) - 1) / TimeSpan.TicksPerSecond) + 1);
 

@@ -3,8 +3,9 @@ using Microsoft.AspNetCore.Http;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// R27.8: the attempts of one HTTP request. A middleware whose options did not come from the services has no <see cref="SinglePassLimiter"/>. When
-/// one of its attempts needs the owner, it acquires all limiters of the request again, up to that one. Those that have granted the attempt must not count again.
+/// R27.8: records the <c>AttemptAcquire</c> calls of one HTTP request, so that no limiter counts the request twice. A middleware whose options did
+/// not come from the services has no <see cref="SinglePassLimiter"/>. When one of its attempts needs the key's owner, that middleware calls
+/// <c>AcquireAsync</c> on all limiters again, including those that have already granted the attempt.
 /// </summary>
 internal sealed class RequestAttempts
 {

@@ -7,10 +7,10 @@ namespace Swim.Web.RateLimiting;
 /// <summary>Logs each use of one limit that is probably a mistake, once. Any thread may call it.</summary>
 internal sealed partial class UseWarnings(string name, ILogger logger)
 {
-    // A few pipelines often share one quota on purpose.
+    // The number of keyless limiters with one count that causes a warning. It is above two, because a few pipelines often share one quota on purpose.
     private const int ManyLimiters = 5;
 
-    // The limit's name may have limiters with many different windows, which share no count. Only so many are watched.
+    // The most keyless limiters that are tracked, because one name may have limiters with many different windows, which share no count.
     private const int MostWatched = 64;
 
     private readonly Lock _lock = new();
@@ -56,7 +56,7 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
     )]
     private static partial void RequestWasRepeated(ILogger logger, string name);
 
-    /// <summary>Returns true if this limiter is the one that shows the mistake.</summary>
+    /// <summary>Tracks a keyless limiter. Returns true once, when too many limiters or several partitions share a count.</summary>
     private bool AddKeyless(RateLimiter limiter, LimitKey count, bool isPartition)
     {
         lock (_lock)

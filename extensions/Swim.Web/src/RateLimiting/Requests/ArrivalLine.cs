@@ -7,7 +7,7 @@ namespace Swim.Web.RateLimiting;
 /// </summary>
 internal sealed class ArrivalLine
 {
-    // This leaves room in the call for the requests of other keys.
+    // The most requests that ask together. This leaves room in the call for the requests of other keys.
     private const int MaxTogether = LimitCodec.MaxItems / 2;
 
     private readonly Queue<PermitRequest> _waiting = [];
@@ -23,7 +23,7 @@ internal sealed class ArrivalLine
 
     /// <summary>Passes on the waiting requests, unless an earlier one still lacks its answer.</summary>
     /// <param name="admit">Decides a request in the usual way, and blocks the line if that request asks the owner.</param>
-    /// <param name="ask">Asks the owner. What this instance knows must not decide a request before the earlier ones.</param>
+    /// <param name="ask">Asks the owner directly, because this instance's cached answers must not decide a request before the earlier requests.</param>
     public void Advance(Action<PermitRequest> admit, Action<PermitRequest> ask)
     {
         if (IsBlocked)

@@ -23,7 +23,10 @@ internal readonly record struct FreePermits(int Count, long At, long Until, long
         return new(answer.Remaining, now, until, fullAt);
     }
 
-    /// <summary>The owner does not say in which segments a sliding window has its permits, so these count as used until all are back.</summary>
+    /// <summary>
+    /// Estimates the free permits at a time. A sliding window's permits count as used until all are back, because the owner does not say in which
+    /// segments they are.
+    /// </summary>
     public long CountAt(LimitRule rule, long now)
     {
         if (now >= FullAt)
@@ -35,7 +38,7 @@ internal readonly record struct FreePermits(int Count, long At, long Until, long
         return Math.Min(rule.Limit, Count + (steps * rule.StepSize));
     }
 
-    /// <summary>This instance has released permits of a concurrency limiter.</summary>
+    /// <summary>Returns the state after this instance has released permits of a concurrency limiter.</summary>
     public FreePermits Released(int permits, LimitRule rule)
     {
         var count = (int)Math.Min(rule.Limit, (long)Count + permits);

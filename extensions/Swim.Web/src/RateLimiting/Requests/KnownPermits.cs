@@ -1,8 +1,8 @@
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// R27.2: what the owner's answers have told this instance about the permits of a key. Those are its prefetched permits, its last refusal,
-/// and the permits that were free. Any thread may use it, because each method takes the key's lock.
+/// R27.2: what the owner's answers have told this instance about a key: the prefetched permits, which the owner has granted ahead of any request, the
+/// last refusal, and the permits that were free. Any thread may use it, because each method takes the key's lock.
 /// </summary>
 internal sealed class KnownPermits(LimitKey key, LimitRule rule)
 {
@@ -73,7 +73,7 @@ internal sealed class KnownPermits(LimitKey key, LimitRule rule)
         }
     }
 
-    /// <summary>Whether it has prefetched permits, or a refusal that still holds.</summary>
+    /// <summary>Whether there are prefetched permits, or a refusal that still holds.</summary>
     public bool CanDecideAt(long now)
     {
         using var held = KeyLocks.Enter(key);
@@ -86,7 +86,7 @@ internal sealed class KnownPermits(LimitKey key, LimitRule rule)
         using var held = KeyLocks.Enter(key);
         _free = FreePermits.Of(answer, _rule, now);
 
-        // A request that is refused although its permits are free waits behind another, whose refusal says more.
+        // A request that is refused although its permits are free waits behind another request. The refusal of that other request is kept.
         var isNews = answer.Remaining < Math.Max(permits, 1) || now >= _refusal.Until;
 
         if (answer.Verdict == Verdict.Refused && _rule.Kind != LimitKind.Concurrency && isNews)
@@ -95,14 +95,14 @@ internal sealed class KnownPermits(LimitKey key, LimitRule rule)
         }
     }
 
-    /// <summary>This instance has released permits of a concurrency limiter.</summary>
+    /// <summary>Adds the concurrency permits that this instance has released to the free permits.</summary>
     public void NoteReleased(int permits)
     {
         using var held = KeyLocks.Enter(key);
         _free = _free.Released(permits, _rule);
     }
 
-    /// <summary>This instance has granted permits without the owner.</summary>
+    /// <summary>Subtracts the permits that this instance has granted without the owner from the free permits.</summary>
     public void NoteUsed(int permits)
     {
         using var held = KeyLocks.Enter(key);

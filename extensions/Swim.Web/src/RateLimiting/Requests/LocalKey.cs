@@ -1,6 +1,6 @@
 namespace Swim.Web.RateLimiting;
 
-/// <summary>An attempt that has failed although the owner has granted it, with the time of that grant.</summary>
+/// <summary>An <c>AttemptAcquire</c> that failed without waiting, although the owner then granted its permits, with the time of that grant.</summary>
 internal sealed record UnclaimedAttempt(LocalKey Key, long At);
 
 /// <summary>A limit that the application has named at this instance.</summary>
@@ -21,7 +21,7 @@ internal sealed class LocalLimit(string name, int maxKeys)
     /// <summary>The rule of the latest request, for the dashboard.</summary>
     public LimitRule Rule => LatestKey?.Rule ?? default;
 
-    /// <summary>It is null again once a request has followed the attempt.</summary>
+    /// <summary>A failed attempt whose permits the owner granted later; null again once a request has followed the attempt or the warning was logged.</summary>
     public UnclaimedAttempt? UnclaimedAttempt { get; set; }
 
     public long Granted => Volatile.Read(ref _granted);
@@ -40,14 +40,17 @@ internal sealed class LocalLimit(string name, int maxKeys)
             ? known
             : null;
 
-    /// <summary>Any thread may call this.</summary>
+    /// <summary>Counts a granted or a refused request for the statistics. Any thread may call this.</summary>
     public void Count(bool isGranted) => Interlocked.Increment(ref isGranted ? ref _granted : ref _refused);
 }
 
-/// <summary>What this instance knows of a key for which it has had requests. The count itself is at the key's owner.</summary>
+/// <summary>
+/// What this instance knows of a key for which it has had requests. The count itself is at the key's owner. A question is a request for permits to
+/// that owner, and the local quota is the share of the limit that this instance grants while the owner does not answer.
+/// </summary>
 internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) : IKeyEntry
 {
-    // The owner keeps the count, so nothing here is worth as much as a request in progress.
+    // The highest worth of a key without a request in progress. It is below 1, so that such a key can be evicted, because the owner keeps the count.
     private const double MostWorth = 0.9;
 
     // A key whose requests are closer together than this gets prefetched permits.
@@ -93,19 +96,19 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>The open question of an attempt that could not wait for its answer.</summary>
     public PermitQuestion? AttemptQuestion { get; set; }
 
-    /// <summary>What this instance has granted by itself; null if nothing.</summary>
+    /// <summary>The count of the permits that this instance has granted without the owner; null until the local quota is first used.</summary>
     public PermitCount? LocalQuota { get; private set; }
 
-    /// <summary>The permits of that local quota of which no owner knows, and when the last was granted.</summary>
+    /// <summary>The permits of the local quota that no owner knows of yet, and when the last of them was granted.</summary>
     public (int Permits, long At) Unreported { get; set; }
 
     /// <summary>The requests that wait for permits to come back; null if none ever has.</summary>
     public PermitQueue? Queue { get; set; }
 
-    /// <summary>The requests that wait for the answer to an earlier one; null if no request that could be queued has asked yet.</summary>
+    /// <summary>The requests that wait for the answer to an earlier request; null until a request that could be queued has asked the owner.</summary>
     public ArrivalLine? Arrivals { get; set; }
 
-    /// <summary>When a window or a bucket has all its permits again; null if it has lacked none.</summary>
+    /// <summary>When a window or a bucket has all its permits again; null if no permits were in use at the last answer.</summary>
     public long? FullAt =>
         Known.Free is var free && free.FullAt > free.At && Rule.Kind != LimitKind.Concurrency
             ? free.FullAt
@@ -122,7 +125,10 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
         return Math.Max(MostWorth * Math.Min(worth, 1), now < Known.Free.FullAt ? double.Epsilon : 0);
     }
 
-    /// <summary>R27.2: the prefetch doubles while the key is hot, and halves with each question that comes late.</summary>
+    /// <summary>
+    /// R27.2: returns how many permits to prefetch. The number doubles if the previous question was less than <see cref="HotTime"/> ago, and halves
+    /// otherwise.
+    /// </summary>
     public int NextPrefetch(int most, long now)
     {
         _nextPrefetch = Math.Min(
@@ -151,7 +157,7 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
             return new Answer(fits ? Verdict.Granted : Verdict.Refused, 0, 0, PermitCount.PollTime);
         }
 
-        // Until the period ends, the key cannot have more permits than the owner has last had left.
+        // Until the period ends, the key cannot have more free permits than the owner's last answer said.
         if (Known.Free is var free && now < free.Until && free.Count < size)
         {
             return new Answer(Verdict.Refused, 0, 0, free.Until - now);

@@ -5,19 +5,19 @@ namespace Swim.Web.RateLimiting;
 /// <summary>What an <see cref="OwnerLink"/> needs from the instance that asks.</summary>
 internal interface ILinkUser
 {
-    /// <summary>Returns what the owner must know of a key now; null if nothing.</summary>
+    /// <summary>Returns the usage that the owner must be told for a key now; null if there is none.</summary>
     PermitUse? DrainReport(LocalKey key);
 
-    /// <summary>Is called even if the question has been closed meanwhile.</summary>
+    /// <summary>Handles the owner's answer. It is called even if the question has been closed meanwhile.</summary>
     void Answered(PermitQuestion question, Answer answer, long sentAt);
 
-    /// <summary>The question will get no answer on this link.</summary>
+    /// <summary>Handles a question that will get no answer on this link.</summary>
     void Lost(PermitQuestion question);
 }
 
 /// <summary>
-/// The calls to one owner. One is under way at a time, and whatever comes meanwhile travels together in the next. So the number of calls falls
-/// as the load rises, and a report of held permits never overtakes a grant.
+/// The calls to one owner. Only one call is under way at a time, and the questions and reports that come meanwhile travel together in the next call.
+/// So calls per request fall as the load rises, and a report of held permits never overtakes a grant.
 /// </summary>
 internal sealed class OwnerLink(
     IExtensionEffects effects,
@@ -26,7 +26,7 @@ internal sealed class OwnerLink(
     ILinkUser user
 )
 {
-    // A call outlasts the requests in it, because its late reply shows that the owner is back, and what that has counted.
+    // A call waits longer than its requests, because a late reply shows that the owner is back, and which permits the owner has counted.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Queue<PermitQuestion> _questions = [];

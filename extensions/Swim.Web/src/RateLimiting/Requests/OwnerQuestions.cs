@@ -6,13 +6,17 @@ namespace Swim.Web.RateLimiting;
 /// <param name="answer">The owner's answer; null if none has come in time.</param>
 internal delegate void QuestionClosed(PermitQuestion question, Answer? answer);
 
-/// <summary>Takes each question of this instance to the owner of its key, and repeats it until it has a final answer or its deadline has passed.</summary>
+/// <summary>
+/// Sends each question, which is a request for permits, to the owner of its key. A question is repeated until it has a final answer or its deadline
+/// has passed, and is then closed.
+/// </summary>
 internal sealed class OwnerQuestions : ILinkUser
 {
-    // An instance that is not the owner says so only while counts move, which takes a few milliseconds.
+    // The delay before a question is repeated. An instance answers NotOwner only while counts move, which takes a few milliseconds.
     private const long MoveTime = 5 * TimeSpan.TicksPerMillisecond;
 
-    // R27.5: a client's next request can reach the owner before the release of its last one, which comes from another instance.
+    // R27.5: how long a refused concurrency request is retried. A client's next request can reach the owner before the release of the client's
+    // previous request, which comes from another instance.
     private const long ReleaseTime = 20 * TimeSpan.TicksPerMillisecond;
 
     private readonly IExtensionEffects _effects;
@@ -46,7 +50,10 @@ internal sealed class OwnerQuestions : ILinkUser
 
     private long Now => _effects.Now.Ticks;
 
-    /// <summary>An owner that is not known may be about to say that it is one, unless this instance knows no cluster.</summary>
+    /// <summary>
+    /// Whether requests for a key should not wait for its owner. An unknown owner counts as silent only if this instance is in no cluster, because an
+    /// instance may be about to announce itself as owner.
+    /// </summary>
     public bool IsOwnerSilent(LocalKey key) =>
         _isStopped
         || (
@@ -55,7 +62,10 @@ internal sealed class OwnerQuestions : ILinkUser
                 : _effects.View.Phase is not (MemberPhase.Fetching or MemberPhase.Joined)
         );
 
-    /// <summary>R27.8: an attempt asks ahead. The request that follows it takes that question over, so the owner counts the two once.</summary>
+    /// <summary>
+    /// R27.8: asks the owner for a request's permits. An attempt that cannot wait ends at once, but its question is still sent. The request that
+    /// follows the attempt takes that question over, so the owner counts the permits only once.
+    /// </summary>
     public void Ask(PermitRequest request)
     {
         var key = request.Key;
@@ -144,7 +154,7 @@ internal sealed class OwnerQuestions : ILinkUser
             var isAwaited = wasOpen && question.Request is { Result: null };
             var isSpare = !isAwaited && !question.HasUsedLocalQuota;
 
-            // Permits of concurrency that a cancelled request has won would otherwise block the other instances until the next report.
+            // The concurrency permits of a cancelled request are returned at once, or they would block other instances until the next report.
             isUnwanted = isSpare && question.Request is { NeedsRelease: true };
             isSpare &= !isUnwanted;
             key.Known.AddPrefetched(
@@ -174,7 +184,10 @@ internal sealed class OwnerQuestions : ILinkUser
         }
     }
 
-    /// <summary>R27.5: a refusal of concurrency is final only when a release that was under way at its time would have arrived.</summary>
+    /// <summary>
+    /// R27.5: returns whether to repeat a refused concurrency question, and notes the time of the first refusal. A refusal is final only when a
+    /// release that was under way at that time would have arrived.
+    /// </summary>
     private bool IsWorthRepeating(PermitQuestion question, Answer answer)
     {
         if (
@@ -260,7 +273,10 @@ internal sealed class OwnerQuestions : ILinkUser
         }
     }
 
-    /// <summary>A refusal that was being repeated stands, because the local quota must not grant what the owner has refused a moment ago.</summary>
+    /// <summary>
+    /// Closes a question that got no final answer. If the question was being repeated after a refusal, the refusal stands, because the local quota
+    /// must not grant what the owner has just refused.
+    /// </summary>
     private void GiveUp(PermitQuestion question)
     {
         if (Close(question))
@@ -272,7 +288,7 @@ internal sealed class OwnerQuestions : ILinkUser
         }
     }
 
-    /// <summary>Returns false if the question has been closed before.</summary>
+    /// <summary>Closes a question. Returns false if the question was already closed.</summary>
     private static bool Close(PermitQuestion question)
     {
         if (!question.IsOpen)

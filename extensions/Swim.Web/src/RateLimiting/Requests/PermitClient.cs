@@ -3,8 +3,9 @@ using Swim.Host;
 namespace Swim.Web.RateLimiting;
 
 /// <summary>
-/// Decides the requests of this instance. A request is granted from the key's prefetched permits, or refused by the owner's last refusal, without any message.
-/// Otherwise the count decides, here or at its owner. If the owner does not answer in time, this instance's local quota does.
+/// Decides the requests of this instance. A request is granted from the key's prefetched permits, or refused by the owner's last refusal, without any
+/// message. Otherwise the key's count decides, at the instance that owns the key. If the owner does not answer in time, the local quota decides,
+/// which is this instance's share of the limit.
 /// </summary>
 internal sealed class PermitClient
 {
@@ -35,7 +36,7 @@ internal sealed class PermitClient
 
     public UsageReports Reports => Questions.Reports;
 
-    /// <summary>Whether a request that waited for its owner at <see cref="Finish"/> still does.</summary>
+    /// <summary>Whether a request that was waiting for its owner at <see cref="Finish"/> is still waiting.</summary>
     public bool AwaitsLastAnswers =>
         _lastRequests.Exists(request =>
             request.Result is null && (request.IsAsking || request.Place is null)
@@ -43,7 +44,7 @@ internal sealed class PermitClient
 
     private long Now => _effects.Now.Ticks;
 
-    /// <summary>The request has its result on return, or gets it in a later callback.</summary>
+    /// <summary>Begins to decide a request. The request has its result on return, or gets the result in a later callback.</summary>
     public void Acquire(PermitRequest request)
     {
         if (request.Permits == 0 || request.Key.Arrivals is not { IsBlocked: true } arrivals)
@@ -79,7 +80,7 @@ internal sealed class PermitClient
         }
     }
 
-    /// <summary>Asks the count for no permits, whatever the key's prefetched permits and its last refusal say.</summary>
+    /// <summary>Asks the key's count for zero permits, to learn how many are free. Prefetched permits and the last refusal are ignored.</summary>
     public PermitRequest Look(LocalKey key)
     {
         var request = new PermitRequest(key, permits: 0, queue: default, canWait: true);
@@ -107,7 +108,10 @@ internal sealed class PermitClient
         _queues.Serve(key);
     }
 
-    /// <summary>The queue continues in a later callback, because a disposal abandons the requests behind this one too.</summary>
+    /// <summary>
+    /// Ends a waiting request without permits. The queue continues only in a later callback, because a disposal also abandons the requests behind
+    /// this request.
+    /// </summary>
     public void Abandon(PermitRequest request)
     {
         if (request.Result is null)
@@ -124,8 +128,8 @@ internal sealed class PermitClient
     }
 
     /// <summary>
-    /// R27.3: the stop waits for the open questions, because the local quota would grant them beyond the limit. It does not wait for later ones, because
-    /// steady requests would then hold it up.
+    /// R27.3: notes the requests that wait for an owner now. The stop waits for their answers, because the local quota could grant them beyond the
+    /// limit. The stop does not wait for later requests, because steady traffic would then hold it up.
     /// </summary>
     public void Finish()
     {
@@ -136,7 +140,7 @@ internal sealed class PermitClient
         _lastRequests = [.. open.Select(question => question.Request).OfType<PermitRequest>(), .. behind];
     }
 
-    /// <summary>No tick follows, so nothing may wait any longer. The last requests of the host are decided by the local quota.</summary>
+    /// <summary>Ends all waits, because no tick follows the stop. The local quota decides the host's last requests.</summary>
     public void Stop()
     {
         _queues.Stop();

@@ -63,7 +63,7 @@ internal sealed class PermitQueue
 /// <param name="decide">Decides a request again.</param>
 internal sealed class PermitQueues(IExtensionEffects effects, Action<PermitRequest> decide)
 {
-    // A queue is looked at this often even if its permits come back later, so that one whose requests were cancelled is soon forgotten.
+    // The longest delay before a queue is served again, even if its permits come back later, so that a queue of cancelled requests is soon forgotten.
     private const long LongestWait = TimeSpan.TicksPerSecond;
 
     private readonly PriorityQueue<LocalKey, long> _due = new();
@@ -85,7 +85,7 @@ internal sealed class PermitQueues(IExtensionEffects effects, Action<PermitReque
         ServeIn(key, wait);
     }
 
-    /// <summary>Lets the queue of a key ask again after so many ticks, unless it does that sooner.</summary>
+    /// <summary>Schedules a key's queue to be served after this many ticks, unless the queue is due sooner.</summary>
     public void ServeIn(LocalKey key, long wait)
     {
         var dueAt = effects.Now.Ticks + Math.Clamp(wait, 1, LongestWait);
@@ -117,7 +117,7 @@ internal sealed class PermitQueues(IExtensionEffects effects, Action<PermitReque
         }
     }
 
-    /// <summary>Continues behind a request that has ended. One that still waits has set the time at which its queue asks again.</summary>
+    /// <summary>Serves the rest of the queue if a request has ended. A request that still waits has already scheduled its queue's next try.</summary>
     public void ServeAfter(PermitRequest request)
     {
         if (request.Result is not null)

@@ -3,9 +3,9 @@ using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>What a request does that this instance cannot grant at once.</summary>
+/// <summary>The options of the queue in which a request waits if its permits cannot be granted at once.</summary>
 /// <param name="Limit">The most permits that may wait in the queue of a key at this instance.</param>
-/// <param name="Order">Which of them are served first.</param>
+/// <param name="Order">Which waiting requests are served first.</param>
 internal readonly record struct QueueRule(int Limit, QueueProcessingOrder Order);
 
 /// <summary>How a request has ended.</summary>
@@ -14,7 +14,7 @@ internal enum PermitResult
     Granted,
     Refused,
 
-    /// <summary>It could not wait, and only the owner knows.</summary>
+    /// <summary>The request did not wait for the owner, and only the owner could decide.</summary>
     Undecided,
 
     /// <summary>Its token was cancelled, its limiter was disposed, or its member has stopped.</summary>
@@ -23,7 +23,7 @@ internal enum PermitResult
 
 /// <summary>One call of the application for permits. Once it waits, it changes only under the extension's lock.</summary>
 /// <param name="permits">The number of permits.</param>
-/// <param name="queue">The queue that it may wait in. That of an attempt has no room.</param>
+/// <param name="queue">The queue that the request may wait in. For an attempt, the queue's limit is zero.</param>
 /// <param name="canWait">Whether it may wait for the owner's answer.</param>
 internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, bool canWait)
 {
@@ -40,15 +40,17 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     /// <summary>Whether the application must release its permits, if they are granted.</summary>
     public bool NeedsRelease { get; } = key.Rule.Kind == LimitKind.Concurrency && permits > 0;
 
-    /// <summary>Whether an empty queue has room for it.</summary>
+    /// <summary>Whether an empty queue has room for this request.</summary>
     public bool FitsQueue => Math.Max(permits, 1) <= queue.Limit;
 
-    /// <summary>Whether it is decided only after those that came before it. A request for no permits takes nothing from them.</summary>
+    /// <summary>
+    /// Whether this request is decided only after the earlier requests. A request for zero permits need not wait, because it takes nothing from them.
+    /// </summary>
     public bool KeepsOrder => queue.Order == QueueProcessingOrder.OldestFirst && permits > 0;
 
     /// <summary>
-    /// R27.5: whether releases at other instances could make room for it, and no queue would wait for them. Only as many requests wait as could be
-    /// granted, so an overloaded limiter still refuses most requests at once.
+    /// R27.5: whether this request should be retried briefly after a refusal, because releases at other instances could make room, and no queue would
+    /// wait for them. Only as many requests are retried as could be granted, so an overloaded limiter still refuses most requests at once.
     /// </summary>
     public bool MayAwaitRelease =>
         NeedsRelease
@@ -57,7 +59,7 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
         && key.Queue?.IsEmpty != false
         && key.Held + key.PermitsAskedAgain + permits <= key.Rule.Limit;
 
-    /// <summary>Null while it waits.</summary>
+    /// <summary>How the request ended; null while the request waits.</summary>
     public PermitResult? Result { get; private set; }
 
     /// <summary>The ticks after which a refused request may succeed.</summary>
@@ -72,7 +74,9 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     /// <summary>Whether it waits for the owner's answer.</summary>
     public bool IsAsking { get; set; }
 
-    /// <summary>Returns null if the request has its result. Otherwise it counts as waiting from now on, and the task completes with it.</summary>
+    /// <summary>
+    /// Counts the request as waiting, and returns a task that completes when the request ends. Returns null if the request already has its result.
+    /// </summary>
     public Task? BeginWaiting()
     {
         if (Result is not null)
@@ -117,12 +121,12 @@ internal sealed class PermitQuestion(LocalKey key, AcquireRequest acquire, long 
 
     public long Deadline => deadline;
 
-    /// <summary>The request that gets the answer; null while an attempt has asked ahead.</summary>
+    /// <summary>The request that gets the answer; null if an attempt sent the question, and no request has taken the question over.</summary>
     public PermitRequest? Request { get; set; }
 
     public bool IsOpen { get; set; } = true;
 
-    /// <summary>R27.5: when the owner first refused it, if it is repeated because a release may be under way.</summary>
+    /// <summary>R27.5: when the owner first refused the question; null unless the question is repeated because a release may be under way.</summary>
     public long? RefusedAt { get; set; }
 
     /// <summary>Whether its request was granted from this instance's local quota, because the answer was late.</summary>

@@ -2,8 +2,11 @@ using Swim.Host;
 
 namespace Swim.Web.RateLimiting;
 
-/// <summary>R27.4 and R27.5: tells the owners of the permits that this instance has granted by itself, and of those that it holds.</summary>
-/// <param name="counts">The counts of this one.</param>
+/// <summary>
+/// R27.4 and R27.5: reports to the keys' owners the permits that this instance has granted without an owner, and the concurrency permits that it
+/// holds.
+/// </summary>
+/// <param name="counts">The counts that this instance keeps.</param>
 /// <param name="linkTo">Returns the link to another owner.</param>
 /// <param name="maxKeys">The most keys whose reports wait for a silent owner.</param>
 internal sealed class UsageReports(
@@ -54,7 +57,9 @@ internal sealed class UsageReports(
         }
     }
 
-    /// <summary>A question has its answer or has failed. If a report has counted its permits as held, the owner gets the true number.</summary>
+    /// <summary>
+    /// Reports a key again if its last report included permits that were only asked for. Call this when a question has its answer or has failed.
+    /// </summary>
     public void Correct(LocalKey key)
     {
         if (key.IsReportProvisional)
@@ -64,12 +69,12 @@ internal sealed class UsageReports(
         }
     }
 
-    /// <summary>Returns what the owner must know of a key, which counts as reported from now on.</summary>
+    /// <summary>Returns the usage that the owner must be told for a key, or null, and treats that usage as reported.</summary>
     public PermitUse? Drain(LocalKey key)
     {
         if (key.Rule.Kind == LimitKind.Concurrency)
         {
-            // A key that has left its table may have a successor there, whose permits are the ones that count.
+            // A key that was removed from its table may have been added again as a new object, whose permits are then the valid ones.
             var current = key.Limit.Keys.Find(key.Key) ?? key;
 
             // No call to the receiver is under way now, but a former owner may have granted permits whose answer has yet to come.
@@ -91,7 +96,7 @@ internal sealed class UsageReports(
         return permits > 0 ? new PermitUse(key.Key, key.Rule, permits, age, 0) : null;
     }
 
-    /// <summary>Sends the reports that have waited for an owner. All held permits are reported too if that is due, or if keys have moved.</summary>
+    /// <summary>Sends the reports that have waited for an owner. All held permits are reported too if their renewal is due, or if keys have moved.</summary>
     public void Flush(bool haveKeysMoved)
     {
         var keys = _unsent;
