@@ -23,8 +23,8 @@ internal readonly record struct Audience(AudienceKind Kind, string Name)
     public static Audience All => new(AudienceKind.All, "");
 
     /// <summary>
-    /// The hash by which an instance tells the others that it has connections in this audience. Two audiences with the same route cost
-    /// only a needless message, because a frame carries the names themselves.
+    /// Returns this audience's route: the hash by which an instance tells the others that it has connections in the audience. Two audiences with the
+    /// same route cost only a needless message, because a frame carries the names themselves.
     /// </summary>
     public ulong RouteIn(string hub)
     {

@@ -6,9 +6,9 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// Connects one hub to Swim's backplane and to the one that the application had before. Each connection is known to both, and each message
-/// is sent through both. A client gets it once, because an instance with both ignores the copy with the <see cref="IFormerBackplane.Mark"/>.
-/// So no sender needs to know which kind of instance another one is.
+/// Connects one hub to Swim's backplane and to the application's former backplane. Each connection is known to both, and each message is sent through
+/// both. A client gets a message once, because an instance with both backplanes ignores Swim's copy, which has the
+/// <see cref="IFormerBackplane.Mark"/>. So no sender needs to know which backplanes another instance has.
 /// </summary>
 internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>, IFormerBackplane
     where THub : Hub
@@ -43,7 +43,10 @@ internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>
         await _former.OnDisconnectedAsync(connection).ConfigureAwait(false);
     }
 
-    /// <summary>Swim's method for one connection would write to a client of this instance without looking for the mark.</summary>
+    /// <summary>
+    /// Sends to one connection through both backplanes. Swim's method for several connections is used, because its method for one connection writes
+    /// to a local client without checking for <see cref="IFormerBackplane.Mark"/>.
+    /// </summary>
     public override Task SendConnectionAsync(
         string connectionId,
         string methodName,
@@ -135,7 +138,7 @@ internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>
     {
         ArgumentNullException.ThrowIfNull(connectionId);
 
-        // To leave a group that no client has joined changes nothing, and every release answers whether it has the connection.
+        // Leaving a group that no client has joined changes nothing, but an instance of any release answers whether it has the connection.
         var probe = new GroupChange(_hub.Name, connectionId, IFormerBackplane.Mark, IsAdded: false);
         var isOnSwim =
             _hub.Find(connectionId) is not null
@@ -168,8 +171,8 @@ internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>
         Task.WhenAll(send(_former), send(_swim));
 
     /// <summary>
-    /// Swim is asked first, because it tells at once that no instance has a connection, and Redis only after a timeout. An instance
-    /// with both backplanes repeats the change in the former one.
+    /// Changes the group of a connection at any instance. Swim is asked first, because Swim tells at once that no instance has the connection, and
+    /// Redis only after a timeout. An instance with both backplanes repeats the change in the former backplane.
     /// </summary>
     private async Task ChangeAnywhereAsync(
         string connectionId,
@@ -192,7 +195,7 @@ internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>
         }
     }
 
-    /// <summary>Returns false if no other instance with Swim has the connection.</summary>
+    /// <summary>Sends a group change to the instance that has the connection. Returns false if no other instance with Swim has the connection.</summary>
     private async Task<bool> TryAtPeerAsync(GroupChange change, CancellationToken token)
     {
         var reply = await _backplane.AskOwnerAsync(change, timeout: null, token).ConfigureAwait(false);

@@ -13,23 +13,23 @@ internal sealed class SharedMessage : SerializedHubMessage
     public SharedMessage(HubMessage message, IHubProtocol protocol)
         : base(message) => Bytes = GetSerializedMessage(protocol).Length;
 
-    /// <summary>The size of all its forms.</summary>
+    /// <summary>The size of the message in all its hub protocols together.</summary>
     public int Bytes { get; }
 
-    /// <summary>The number of backlogs that have it. Only <see cref="ClientBacklogs"/> changes it, under its lock.</summary>
+    /// <summary>The number of backlogs that hold the message. Only <see cref="ClientBacklogs"/> changes the number, under its lock.</summary>
     public int Holders { get; set; }
 
-    /// <summary>Completes when no backlog has it any more; null unless its sender waits.</summary>
+    /// <summary>Completes when no backlog holds the message any more; null unless the sender waits.</summary>
     public TaskCompletionSource? Released { get; set; }
 }
 
 /// <summary>
-/// Bounds the memory that the backlogs of all clients of this instance take together. Beyond half of the limit, a sender at this instance
-/// waits for the slow receivers of its message, which is also what SignalR does without a backplane. Senders at other instances cannot be
-/// slowed, so clients are disconnected at the limit. Any thread may use it.
+/// Bounds the memory of all backlogs of this instance. A backlog is the queue of messages that one client's transport has not accepted yet. Beyond
+/// half of the limit, a sender at this instance waits for the slow receivers of its message, as in SignalR without a backplane. Senders at other
+/// instances cannot be slowed, so clients are disconnected at the limit. Any thread may use this class.
 /// <para>
-/// A wait for a client that has stalled delays all others, so its backlog does not count for the wait. But the buffers of a socket also make a
-/// client that reads slowly look stalled for seconds. So every backlog counts while there is no other client that the wait would delay.
+/// A stalled client's backlog is ignored when deciding whether senders wait, because that wait would delay all other clients. But a socket's buffers
+/// also make a slow reader look stalled for seconds. So no backlog is ignored while the wait would delay no other client.
 /// </para>
 /// </summary>
 internal sealed class ClientBacklogs(
@@ -38,13 +38,13 @@ internal sealed class ClientBacklogs(
     HubBackplaneTelemetry telemetry
 )
 {
-    // What a message costs beside its forms, and what its place in each backlog costs.
+    // The bytes that a message costs in addition to its serialized forms, and the bytes that its place in each backlog costs.
     private const int MessageOverhead = 256;
     private const int PlaceBytes = 32;
 
     private static readonly TimeSpan StallCheckPeriod = TimeSpan.FromMilliseconds(100);
 
-    // A connection takes this lock while it holds its own, so no connection is called under it.
+    // A connection takes this lock while holding its own lock, so no method of a connection may be called under this lock.
     private readonly Lock _lock = new();
     private readonly Dictionary<LocalConnection, Lag> _lagging = [];
     private readonly long _limit = options.TotalBacklogLimit;
@@ -53,10 +53,10 @@ internal sealed class ClientBacklogs(
     private long _bytes;
     private int _clients;
 
-    // Whether the latest message that has found the backlogs crowded also goes to another instance.
+    // Whether the latest message that was sent while IsCrowded was true also goes to another instance.
     private bool _servesOtherInstances;
 
-    // The sum of the backlogs that are not ignored. It counts a shared message once for each of them.
+    // The total size of the backlogs that are not ignored. A shared message counts once for each such backlog.
     private long _movingBytes;
 
     public int MaxClientBytes { get; } = options.MaxClientBacklogBytes;
@@ -69,7 +69,7 @@ internal sealed class ClientBacklogs(
 
     public void Closed() => Interlocked.Decrement(ref _clients);
 
-    /// <summary>A message has entered the backlog of a connection.</summary>
+    /// <summary>Records that a message has entered the backlog of a connection.</summary>
     public void Hold(LocalConnection connection, SharedMessage message)
     {
         lock (_lock)
@@ -86,7 +86,7 @@ internal sealed class ClientBacklogs(
         }
     }
 
-    /// <summary>A message has left the backlog of a connection.</summary>
+    /// <summary>Records that a message has left the backlog of a connection.</summary>
     public void Release(LocalConnection connection, SharedMessage message, bool wasLast)
     {
         lock (_lock)
@@ -111,7 +111,7 @@ internal sealed class ClientBacklogs(
         }
     }
 
-    /// <summary>Completes when the sender of a message may send the next: when there is room, or no backlog has this one.</summary>
+    /// <summary>Completes when the sender of a message may send again: when the backlogs have room, or no backlog holds this message.</summary>
     public Task WaitForRoomAsync(SharedMessage message, bool goesToOtherInstances)
     {
         if (!IsCrowded)
@@ -123,7 +123,7 @@ internal sealed class ClientBacklogs(
         {
             _servesOtherInstances = goesToOtherInstances;
 
-            // While senders wait, the watch keeps the marks up to date.
+            // While senders wait, WatchForStallsAsync already looks for stalled clients.
             if (_room is null)
             {
                 FindStalls();
@@ -169,7 +169,7 @@ internal sealed class ClientBacklogs(
             ];
         }
 
-        // It frees more than it must, so that the next message does not sort the clients again.
+        // More is freed than necessary, so that the next message does not sort the clients again.
         var target = _limit - (_limit / 8);
 
         foreach (var connection in lagging)
@@ -236,10 +236,10 @@ internal sealed class ClientBacklogs(
     {
         public long Bytes { get; set; }
 
-        /// <summary>When it began, or when its transport last took a message.</summary>
+        /// <summary>When the backlog began, or when the transport last accepted a message.</summary>
         public long MovedAt { get; set; }
 
-        /// <summary>Whether senders do not wait for it, because its client has stalled and the wait would delay others.</summary>
+        /// <summary>Whether senders do not wait for this backlog, because its client has stalled and the wait would delay other clients.</summary>
         public bool IsIgnored { get; set; }
     }
 }

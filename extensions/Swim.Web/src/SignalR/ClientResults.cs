@@ -43,7 +43,7 @@ internal sealed class ClientResults
         }
     }
 
-    /// <summary>Ignores a result for which no caller waits any more.</summary>
+    /// <summary>Passes a client's result to the waiting caller. A result for which no caller waits any more is ignored.</summary>
     /// <exception cref="InvalidOperationException">Another client was asked for this result.</exception>
     public void Complete(string connectionId, CompletionMessage completion)
     {

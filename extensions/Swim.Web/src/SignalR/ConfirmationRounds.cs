@@ -1,6 +1,9 @@
 namespace Swim.Web.SignalR;
 
-/// <summary>What one peer has confirmed of this instance's routes. One call is in flight at a time, and all that wait meanwhile share the next.</summary>
+/// <summary>
+/// Tracks which version of this instance's routes one peer has confirmed. A round is one call that asks for a confirmation. Only one call is in
+/// flight at a time, and all callers that arrive meanwhile share the next call.
+/// </summary>
 internal sealed class ConfirmationRounds
 {
     private List<Action> _waiting = [];
@@ -9,14 +12,14 @@ internal sealed class ConfirmationRounds
     private ulong _wanted;
     private bool _isAsking;
 
-    /// <summary>When the oldest call began that the peer has not answered; null if it has answered the last one.</summary>
+    /// <summary>When the oldest unanswered call began; null if the peer has answered the last call.</summary>
     public long? SilentSince { get; set; }
 
-    /// <summary>Any thread may call it.</summary>
+    /// <summary>Whether the peer has confirmed this version or a later version. Any thread may call it.</summary>
     public bool HasConfirmed(ulong version) => version <= Volatile.Read(ref _confirmed);
 
-    /// <summary>Calls back when the peer has confirmed a version. If the call fails it never does, so the caller needs a timeout.</summary>
-    /// <param name="ask">Calls the peer with a version, and later tells whether it need not be waited for any more.</param>
+    /// <summary>Calls back when the peer has confirmed a version. If the call fails, the callback never runs, so the caller needs a timeout.</summary>
+    /// <param name="ask">Calls the peer with a version, and later passes true if the peer has confirmed the version or need not confirm it.</param>
     public void Confirm(ulong version, Action confirmed, Action<ulong, Action<bool>> ask)
     {
         _wanted = Math.Max(_wanted, version);
@@ -24,7 +27,7 @@ internal sealed class ConfirmationRounds
         BeginRound(ask);
     }
 
-    /// <summary>Calls back all that wait, because the peer need not confirm anything any more.</summary>
+    /// <summary>Runs all waiting callbacks, because the peer need not confirm anything any more.</summary>
     public void ReleaseAll()
     {
         List<Action> all = [.. _round, .. _waiting];

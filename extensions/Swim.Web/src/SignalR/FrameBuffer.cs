@@ -1,11 +1,14 @@
 namespace Swim.Web.SignalR;
 
-/// <summary>Keeps hub messages for a time in which they cannot be sent, and then hands them over in their order. Any thread may use it.</summary>
+/// <summary>
+/// Buffers hub messages while they cannot be sent, and then hands them over in their order. The buffer is active from <see cref="Begin"/> to
+/// <see cref="End"/>. Any thread may use it.
+/// </summary>
 internal sealed class FrameBuffer(int maxBytes)
 {
     private readonly Lock _lock = new();
 
-    // It is null outside of such a time.
+    // Null while the buffer is not active.
     private volatile List<byte[]>? _frames;
     private int _bytes;
     private bool _isClosed;
@@ -22,7 +25,7 @@ internal sealed class FrameBuffer(int maxBytes)
         }
     }
 
-    /// <summary>Returns false if it is not active, or is full.</summary>
+    /// <summary>Adds a frame. Returns false if the buffer is not active, or is full.</summary>
     public bool TryAdd(byte[] frame, out bool isFull)
     {
         lock (_lock)
@@ -51,7 +54,10 @@ internal sealed class FrameBuffer(int maxBytes)
         }
     }
 
-    /// <summary>Ends it for good. A sender may still know a peer that is forgotten, and must not keep a frame that is never reported.</summary>
+    /// <summary>
+    /// Hands over the frames, and keeps the buffer from becoming active again. A sender may still refer to a forgotten peer, and a frame buffered for
+    /// that peer would never be sent or reported.
+    /// </summary>
     public void Close(Action<byte[]> handle)
     {
         lock (_lock)

@@ -5,7 +5,9 @@ using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
-/// <summary>What the hubs of an application ask of its backplane. Any thread may use it, and none waits for the lock of the driver.</summary>
+/// <summary>
+/// The operations that an application's hubs call on the backplane. Any thread may use this class, and no caller waits for the extension's lock.
+/// </summary>
 internal sealed class HubBackplane
 {
     private readonly HubBackplaneTelemetry _telemetry;
@@ -30,10 +32,10 @@ internal sealed class HubBackplane
     /// <summary>Whether a lifetime manager of Swim has been created for this hub.</summary>
     public bool HasHub(string name) => _parts.Hubs.All.Any(hub => hub.Name == name);
 
-    /// <summary>Completes when the other instances know this one, or when it has waited long enough for that.</summary>
+    /// <summary>Completes when the other instances know this instance, or when the wait for that has timed out.</summary>
     public Task WaitUntilReadyAsync() => _parts.Start.WaitAsync();
 
-    /// <summary>Completes when a message from any instance reaches the connection.</summary>
+    /// <summary>Registers a new connection, and completes when a message from any instance would reach the connection.</summary>
     public async Task ConnectAsync(LocalHub hub, HubConnectionContext context)
     {
         var connection = new LocalConnection(context, Backlogs, _telemetry);
@@ -69,7 +71,7 @@ internal sealed class HubBackplane
         }
     }
 
-    /// <summary>Calls the instance that has a connection. While the tables are unknown, that takes a call to each peer.</summary>
+    /// <summary>Calls the instance that has a connection. While the peers' route tables are unknown, each peer is called.</summary>
     /// <exception cref="IOException">No instance said that it has the connection, and one did not reply.</exception>
     public async Task<ConnectionReply> AskOwnerAsync(
         ConnectionRequest request,
@@ -111,7 +113,10 @@ internal sealed class HubBackplane
             );
     }
 
-    /// <summary>The member starts last, so a hosted service that sends in its own start would otherwise wait for itself.</summary>
+    /// <summary>
+    /// Waits until the backplane is ready, except during the host's start. The member starts last, so a hosted service that sends in its own start
+    /// would otherwise wait for itself.
+    /// </summary>
     private Task WaitUnlessHostStartsAsync() =>
         Driver.Member.Started.IsCompleted ? WaitUntilReadyAsync() : Task.CompletedTask;
 

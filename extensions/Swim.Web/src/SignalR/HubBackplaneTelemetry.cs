@@ -11,7 +11,7 @@ namespace Swim.Web.SignalR;
 /// </summary>
 internal sealed class HubBackplaneTelemetry
 {
-    /// <summary>Users filter their logs by it, so it stays when a type is renamed.</summary>
+    /// <summary>The category of the log. It must not change when a type is renamed, because users filter their logs by it.</summary>
     public const string LogCategory = "Swim.Web.SignalR.HubBackplane";
 
     private readonly LogThrottle _throttle;
@@ -93,7 +93,10 @@ internal sealed class HubBackplaneTelemetry
         }
     }
 
-    /// <summary>This is no loss unless a receiver uses such a protocol, and that receiver's instance then warns.</summary>
+    /// <summary>
+    /// Logs the protocols that could not serialize a message. No loss is counted, because a message is lost only if a receiver uses such a protocol,
+    /// and that receiver's instance then warns.
+    /// </summary>
     public void NotSerialized(string hub, List<(string Protocol, Exception Error)> failures)
     {
         foreach (var (protocol, error) in failures)

@@ -7,12 +7,12 @@ namespace Swim.Web.SignalR;
 internal interface IFormerBackplane
 {
     /// <summary>
-    /// The last excluded connection of a message that has also been sent through the former backplane. An instance that has that
-    /// backplane ignores the message. To any other, of any release, it is the id of an unknown connection.
+    /// A false connection id that ends the excluded ids of a message which was also sent through the former backplane. An instance that has the
+    /// former backplane ignores the message. Any other instance, of any release, takes the id for an unknown connection.
     /// </summary>
     const string Mark = "swim:bridged";
 
-    /// <summary>Repeats a change that another instance has made for a connection of this one.</summary>
+    /// <summary>Repeats in the former backplane a group change that another instance has made for a connection of this instance.</summary>
     Task ChangeGroupAsync(GroupChange change);
 }
 
@@ -22,7 +22,10 @@ internal static class HubBridge
     public const string FormerKey = "swim:former-backplane";
     public const string SwimKey = "swim:backplane";
 
-    /// <summary>Swim's manager replaces the first registration, which may be that of the former backplane.</summary>
+    /// <summary>
+    /// Remembers the lifetime managers registered so far, because Swim's manager replaces the first registration, which may be the former
+    /// backplane's.
+    /// </summary>
     public static void RememberManagers(IServiceCollection services) =>
         services.AddSingleton(new EarlierManagers(ManagersIn(services)));
 

@@ -3,8 +3,8 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// The control logic of the backplane: it puts the parts together, passes each callback to those that it concerns, and ends them in order.
-/// Other threads use the parts that it shows, as far as those allow, so a hub message is sent without the lock.
+/// The control logic of the backplane: it creates the parts, passes each callback to the parts concerned, and stops the parts in order. Other threads
+/// use the thread-safe members of the exposed parts, so a hub message is sent without the extension's lock.
 /// </summary>
 internal sealed class HubExtension : Extension
 {
@@ -43,7 +43,9 @@ internal sealed class HubExtension : Extension
 
     public override TimeSpan? FinishTime => HubStart.MaxWait;
 
-    /// <summary>A tool may send while it starts and then stop at once. Its messages leave only when it has joined.</summary>
+    /// <summary>
+    /// Whether messages are held back until the join. The stop waits for the join then, because a tool may send during its start and stop at once.
+    /// </summary>
     private bool WaitsForJoin => Sender.HeldBack.HasFrames && !Start.IsReady;
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
@@ -100,7 +102,10 @@ internal sealed class HubExtension : Extension
         ConfirmIfExiting();
     }
 
-    /// <summary>No farewell follows an exit. A peer handles frames in their order, so its reply to a call shows that it has all before it.</summary>
+    /// <summary>
+    /// When the process exits, calls each peer once to make sure that all frames have arrived, because no farewell message follows an exit. A peer
+    /// handles frames in their order, so its reply shows that it has all earlier frames.
+    /// </summary>
     private void ConfirmIfExiting()
     {
         if (_isExiting && _lastConfirmation is null && !WaitsForJoin)

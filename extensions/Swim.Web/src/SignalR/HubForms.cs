@@ -5,17 +5,17 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// A hub message in the protocols that its receivers may use. The sender does not know which of them they really use, so a protocol that cannot
-/// write the message is left out, and does not keep the message from the clients of the other protocols.
+/// A hub message in the protocols that its receivers may use; a form is the message's bytes in one protocol. The sender does not know which protocols
+/// the receivers really use. So a protocol that cannot write the message is left out, and the clients of the other protocols still get the message.
 /// </summary>
-/// <param name="Forms">A form for each protocol that has not failed. It is empty unless it is needed.</param>
+/// <param name="Forms">A form for each protocol that has not failed. The form of a protocol that is not needed is empty.</param>
 /// <param name="Failures">The errors of the other protocols; null if there are none.</param>
 internal readonly record struct HubForms(
     SerializedMessage[] Forms,
     List<(string Protocol, Exception Error)>? Failures
 )
 {
-    /// <summary>Throws the first protocol's error if no needed protocol can write the message.</summary>
+    /// <summary>Serializes a message in the needed protocols. Throws the first error if no needed protocol can write the message.</summary>
     public static HubForms Of(HubMessage message, IHubProtocol[] protocols, Func<IHubProtocol, bool> isNeeded)
     {
         var forms = new SerializedMessage[protocols.Length];

@@ -148,7 +148,9 @@ internal static class HubFrameCodec
         }
     }
 
-    /// <summary>A delivery can be long and is the most frequent frame, so it gets a buffer of its exact size.</summary>
+    /// <summary>
+    /// Returns the exact size of a delivery's frame, so that the buffer need not grow. A delivery can be long, and is the most frequent frame.
+    /// </summary>
     private static int SizeOf(Delivery delivery)
     {
         var size =
@@ -209,7 +211,7 @@ internal static class HubFrameCodec
             static (ref reader) => reader.ReadNumber<ulong>()
         );
 
-    /// <summary>Returns a part of the frame, because a copy of each message would be wasted.</summary>
+    /// <summary>Returns a slice of the frame, to avoid a copy of each message.</summary>
     private static ReadOnlyMemory<byte> ReadBytes(ref FieldReader reader, ReadOnlyMemory<byte> frame)
     {
         var length = reader.ReadCount<uint>(itemSize: 1);

@@ -7,12 +7,12 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// Holds the requests for hubs while the instance starts, and refuses them while it stops. It is a part of routing because it must know
-/// the endpoint and act before the handshake, after which a client already reports that it is connected.
+/// Holds the requests for hubs while the instance starts, and refuses them while the instance stops. This class is a routing policy because it must
+/// know the endpoint and act before the handshake, after which a client already reports that it is connected.
 /// <para>
-/// SignalR closes its connections only once, when the application begins to stop. The web server still listens while the member drains,
-/// so a client could reconnect, and would then keep the server running until the host's shutdown timeout. An application that has
-/// presence without Swim's backplane needs only this refusal.
+/// SignalR closes its connections only once, when the application begins to stop. The web server still listens while the member drains, so a client
+/// could reconnect, and would then keep the server running until the host's shutdown timeout. An application that has presence without Swim's
+/// backplane needs only this refusal.
 /// </para>
 /// </summary>
 internal sealed class HubGate(
@@ -21,10 +21,10 @@ internal sealed class HubGate(
     HubBackplane? backplane = null
 ) : MatcherPolicy, IEndpointSelectorPolicy
 {
-    // The host's start may itself wait for a connection to a hub.
+    // The longest that a request is held, because the host's start may itself wait for a connection to a hub.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
-    // It runs after the policies that rule out candidates.
+    // This policy runs after the policies that rule out candidates.
     public override int Order => int.MaxValue;
 
     public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) => endpoints.Any(IsHub);

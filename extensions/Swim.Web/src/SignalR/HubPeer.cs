@@ -1,6 +1,9 @@
 namespace Swim.Web.SignalR;
 
-/// <summary>Another instance of the application. Any thread may use its routes and its outage, and the rest changes only under the extension's lock.</summary>
+/// <summary>
+/// Another instance of the application. Any thread may use <see cref="Routes"/> and <see cref="Outage"/>. The rest changes only under the extension's
+/// lock.
+/// </summary>
 internal sealed class HubPeer(NodeIdentity identity)
 {
     public const int MaxOutageBytes = 4 << 20;
@@ -9,7 +12,7 @@ internal sealed class HubPeer(NodeIdentity identity)
 
     public RouteTable Routes { get; } = new();
 
-    /// <summary>It is active while the peer is down. The messenger keeps what it accepted before, but accepts nothing more.</summary>
+    /// <summary>Buffers hub messages while the peer is down, because the messenger then keeps what it accepted before, but accepts nothing more.</summary>
     public FrameBuffer Outage { get; } = new(MaxOutageBytes);
 
     public ConfirmationRounds Rounds { get; } = new();
@@ -23,13 +26,13 @@ internal sealed class HubPeer(NodeIdentity identity)
     /// <summary>When the latest introduction ended.</summary>
     public long IntroducedAt { get; set; }
 
-    /// <summary>The instances that the peer named in its reply to that introduction; null without a reply.</summary>
+    /// <summary>The instances that the peer named in its reply to the latest introduction; null without a reply.</summary>
     public IReadOnlyList<string>? Named { get; set; }
 
     /// <summary>Since when the messenger has not listed the peer as a receiver; null while it does.</summary>
     public long? UnlistedSince { get; set; }
 
-    /// <summary>A peer that no list will have. It keeps no frame for an outage, because nothing would send or report that frame later.</summary>
+    /// <summary>Creates a temporary peer that is in no list. That peer buffers no frames, because nothing would send or report them later.</summary>
     public static HubPeer ForOneUse(NodeIdentity identity)
     {
         var peer = new HubPeer(identity);
@@ -43,7 +46,9 @@ internal sealed class Dismissal
 {
     private volatile bool _hasTakenEffect;
 
-    /// <summary>When the peer has either read the notice or stopped trusting all its copies; null until the messenger has accepted it.</summary>
+    /// <summary>
+    /// The time by which the peer has either read the notice or stopped trusting all its copies; null until the messenger has accepted the notice.
+    /// </summary>
     public long? EffectiveAt { get; set; }
 
     public bool HasTakenEffect

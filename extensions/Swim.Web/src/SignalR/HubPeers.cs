@@ -3,12 +3,13 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// The other instances of the application, and which of them has connections for a route. Any thread may read it.
+/// The other instances of the application, and which of them has connections for a route. A route is the hash of an <see cref="Audience"/>, such as a
+/// group or a user. Any thread may read this class.
 /// <para>
-/// A member can subscribe to only 256 names, so groups, users and connections cannot be topics. Instead each instance publishes the
-/// changes of its routes, and keeps a copy of every peer's table. A copy that lags behind would lose messages, so an instance that gains
-/// a route waits until all peers have confirmed it. A silent peer is waited for only during <see cref="TrustTime"/>. That is safe because
-/// an instance ignores its copies, and sends to all peers, whenever it may have missed a change from longer ago than that.
+/// A member can subscribe to only 256 names, so groups, users and connections cannot be topics. Instead each instance publishes the changes of its
+/// routes, and keeps a copy of every peer's route table. A copy that lags behind would lose messages, so an instance that gains a route waits until
+/// all peers have confirmed the route. The wait for a silent peer ends after <see cref="TrustTime"/>. That is safe because an instance ignores its
+/// copies, and sends to all peers, whenever it may have missed a change that is older than <see cref="TrustTime"/>.
 /// </para>
 /// </summary>
 internal sealed class HubPeers(ITopic topic, TimeProvider clock)
@@ -18,14 +19,17 @@ internal sealed class HubPeers(ITopic topic, TimeProvider clock)
     private volatile HubPeer[] _all = [];
     private long _trustedUntil = long.MinValue;
 
-    /// <summary>Only the <see cref="PeerFinder"/> replaces it.</summary>
+    /// <summary>All known peers, including those that are down. Only the <see cref="PeerFinder"/> replaces the array.</summary>
     public HubPeer[] All
     {
         get => _all;
         set => _all = value;
     }
 
-    /// <summary>Whether this instance's member has left. The others then no longer dial it, so they do not wait for it if its connection breaks.</summary>
+    /// <summary>
+    /// Whether this instance's member has left. The other instances then no longer reconnect to this instance, so they do not wait for its
+    /// confirmations if a connection breaks.
+    /// </summary>
     public bool HasLeft { get; set; }
 
     /// <summary>The peers that are not down.</summary>
@@ -68,8 +72,8 @@ internal sealed class HubPeers(ITopic topic, TimeProvider clock)
             : Array.FindAll(WithNewcomers(), peer => !peer.Outage.IsActive);
 
     /// <summary>
-    /// All peers, and the instances that only the messenger lists so far. Whatever keeps the copies from being confirmed can also keep the
-    /// introduction of a newcomer from being handled.
+    /// Returns all peers, and the instances that only the messenger lists so far. Those are included because a delay that makes the copies untrusted
+    /// can also delay a newcomer's introduction.
     /// </summary>
     public HubPeer[] WithNewcomers()
     {

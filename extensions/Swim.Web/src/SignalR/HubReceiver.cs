@@ -76,7 +76,7 @@ internal sealed class HubReceiver(
         }
     }
 
-    // A lambda that captured its frame would be allocated for each hub message too.
+    // The frame is passed as an argument, because a lambda that captured the frame would cause an allocation for each hub message too.
     private void Update<T>(HubPeer? peer, T news, Action<RouteTable, T> apply)
     {
         if (peer is not null)
@@ -86,10 +86,13 @@ internal sealed class HubReceiver(
         }
     }
 
-    /// <summary>If a part of the table is not sent, the caller's copy stays unknown, so it asks again.</summary>
+    /// <summary>
+    /// Sends the caller this instance's route table, and replies with the known instances. If a part of the table is not sent, the caller's copy
+    /// stays unknown, so the caller asks again.
+    /// </summary>
     private void AnswerIntroduction(SwimMessage call)
     {
-        // The caller will trust this table, so later routes must wait for it again.
+        // The caller will trust this table, so new routes must wait for the caller's confirmation again.
         finder.Add(call.Sender)?.Dismissal = null;
         routes.SendTable(part => effects.Send(call.Sender, HubFrameCodec.Write(part)));
 
@@ -107,7 +110,10 @@ internal sealed class HubReceiver(
         message.Fail(exception.Message);
     }
 
-    /// <summary>Without a former backplane it awaits no task, so that a join at another instance does not depend on the thread pool of this one.</summary>
+    /// <summary>
+    /// Changes a local connection's group for another instance, and replies once the peers have confirmed the change. Without a former backplane no
+    /// task is awaited, so that the caller does not depend on this instance's thread pool.
+    /// </summary>
     private void ChangeGroup(SwimMessage call, GroupChange change)
     {
         var hub = hubs.Find(change.Hub);
@@ -168,7 +174,7 @@ internal sealed class HubReceiver(
             ? await InvokeForPeerAsync(hub, connection, request, aborted).ConfigureAwait(false)
             : new ConnectionReply(ConnectionOutcome.NotHere);
 
-    /// <summary>Only the caller knows the result's type, so the result stays in its serialized form here.</summary>
+    /// <summary>Invokes a local client's method for another instance. The result stays serialized, because only the caller knows the result's type.</summary>
     private static async Task<ConnectionReply> InvokeForPeerAsync(
         LocalHub hub,
         LocalConnection connection,

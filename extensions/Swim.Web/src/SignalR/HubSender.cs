@@ -5,7 +5,7 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>Sends hub messages to the peers that have receivers for them. Any thread may use it, and it never waits for the extension's lock.</summary>
-/// <param name="topic">All frames use this one name, which keeps them in their sender's order.</param>
+/// <param name="topic">The one topic of all frames, which keeps the frames in their sender's order.</param>
 /// <param name="backlogs">Slows a sender while too much waits for the clients of this instance.</param>
 /// <param name="telemetry">Counts messages and reports losses.</param>
 /// <param name="refused">Is called when a send has found that a peer is down.</param>
@@ -19,7 +19,7 @@ internal sealed class HubSender(
 {
     private const int MaxHeldBackBytes = 16 << 20;
 
-    /// <summary>The messages that were sent before this instance had joined. It is active until the start is over.</summary>
+    /// <summary>Buffers the messages that are sent before this instance has joined. The buffer is active until the start is over.</summary>
     public FrameBuffer HeldBack { get; } = new(MaxHeldBackBytes);
 
     /// <summary>Delivers a message at this instance and holds it back for the others. Returns false, and does nothing, once the start is over.</summary>
@@ -91,7 +91,10 @@ internal sealed class HubSender(
             _ = SendToPeers(delivery, TargetsOf(delivery, peers.AreTablesTrusted));
         });
 
-    /// <summary>The peer may gain routes while it is cut off, so its table becomes unknown and all messages are kept for it.</summary>
+    /// <summary>
+    /// Begins to buffer the messages for a peer that is down. The peer's table becomes unknown, so that all messages are buffered, because the peer
+    /// may gain routes while it is cut off.
+    /// </summary>
     public static void BeginOutage(HubPeer peer)
     {
         peer.Outage.Begin();
@@ -101,7 +104,7 @@ internal sealed class HubSender(
     public void EndOutage(HubPeer peer) =>
         peer.Outage.End(frame => _ = ReportFailureAsync(peer, TransmitAsync(peer, frame)));
 
-    /// <summary>Reports the messages that were kept for a peer, and keeps no more.</summary>
+    /// <summary>Reports the messages that were buffered for a peer as lost, and buffers no more.</summary>
     public void GiveUp(HubPeer peer, string reason) =>
         peer.Outage.Close(_ => telemetry.NotSent(peer.Identity, reason));
 
@@ -201,7 +204,7 @@ internal sealed class HubSender(
         return present;
     }
 
-    /// <summary>All frames are written before the first is sent, so a message that is too long reaches no client.</summary>
+    /// <summary>Sends a message to each target. All frames are encoded before the first is sent, so a message that is too long reaches no client.</summary>
     private Task SendToPeers(Delivery delivery, List<Target> targets)
     {
         var frames = new byte[targets.Count][];
@@ -239,7 +242,7 @@ internal sealed class HubSender(
 
         var sending = TransmitAsync(peer, frame);
 
-        // The messenger refuses messages a moment before its mark is read. A send that has waited is not buffered, to keep the order.
+        // The messenger refuses messages shortly before the peer's Vanished mark is read. A send that has waited is not buffered, to keep the order.
         if (
             sending.Exception?.InnerException is SwimMessageException
             {
@@ -261,7 +264,7 @@ internal sealed class HubSender(
         return ReportFailureAsync(peer, sending);
     }
 
-    /// <summary>Returns false unless the peer is down. A frame that does not fit is reported.</summary>
+    /// <summary>Buffers a frame if the peer is down, and returns false otherwise. A frame that does not fit is reported as lost.</summary>
     private bool TryBuffer(HubPeer peer, byte[] frame)
     {
         var isAdded = peer.Outage.TryAdd(frame, out var isFull);

@@ -11,7 +11,7 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
     /// <summary>An instance whose seeds do not answer serves its own clients after this time.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
-    // A peer that has crashed and is not yet declared down would hold up a step for longer.
+    // The timeout of each step, because a peer that has crashed and is not yet declared down would hold up a step for longer.
     private static readonly TimeSpan MaxStepWait = TimeSpan.FromSeconds(2);
 
     private readonly StartupWait _wait = new(effects, MaxWait);
@@ -31,10 +31,10 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
         Over,
     }
 
-    /// <summary>Whether the other instances know this one, or it has waited long enough for that. Any thread may read it.</summary>
+    /// <summary>Whether the other instances know this instance, or the wait for that has timed out. Any thread may read it.</summary>
     public bool IsReady => _wait.IsOver;
 
-    /// <summary>Whether it has stopped waiting, although other instances may not know this one yet. Any thread may read it.</summary>
+    /// <summary>Whether other instances may not know this instance yet, even if the wait is over. Any thread may read it.</summary>
     public bool MayBeUnknown => _mayBeUnknown;
 
     public bool IsOver => _step == Step.Over;
@@ -50,16 +50,19 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
             _ => !Array.Exists(_asked, peer => peer.IsIntroducing),
         };
 
-    /// <summary>A peer that has not answered may have been the only one to know another newcomer, which only its offer then shows.</summary>
+    /// <summary>
+    /// Whether another new instance may still be unknown here. A peer that has not answered may be the only peer to know that newcomer, and then only
+    /// the newcomer's metadata shows that it has the backplane.
+    /// </summary>
     private bool MayMissNewcomer =>
         Array.Exists(_asked, peer => peer.Named is null)
         && effects.View.Snapshot is { HasLeft: false } snapshot
         && snapshot.LacksAnyMetadata();
 
-    /// <summary>Completes when it <see cref="IsReady"/>.  Any thread may call it.</summary>
+    /// <summary>Completes when <see cref="IsReady"/> becomes true. Any thread may call it.</summary>
     public Task WaitAsync() => _wait.WaitAsync();
 
-    /// <summary>Takes the steps that are done or have run out of time. The first call must come when the member has started.</summary>
+    /// <summary>Moves past the steps that are done or have timed out. The first call must come when the member has started.</summary>
     public void Advance()
     {
         if (!IsOver && effects.View.Snapshot is { HasLeft: true, Members.Count: 0 })
@@ -112,8 +115,9 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
     }
 
     /// <summary>
-    /// Two instances that start together may not know each other from gossip yet. A peer handles their introductions one after the other,
-    /// so its second reply names the first newcomer. Returns the peers that have come since the first introductions began.
+    /// Adds the instances that the peers have named, and returns the peers that are new since the first introductions began. Two instances that start
+    /// together may not know each other from gossip yet. A peer handles their introductions one after the other, so its second reply names the first
+    /// newcomer.
     /// </summary>
     private HubPeer[] AddFurther()
     {

@@ -10,7 +10,7 @@ namespace Swim.Web.SignalR;
 /// <param name="Type">The class of the hub.</param>
 internal sealed record KeptLocalHub(Type Type)
 {
-    /// <summary>The container prefers this registration for one hub to that of the backplane for all.</summary>
+    /// <summary>Registers SignalR's own manager for one hub. The container prefers this registration to the backplane's registration for all hubs.</summary>
     public static void Add<THub>(IServiceCollection services)
         where THub : Hub
     {
@@ -18,7 +18,7 @@ internal sealed record KeptLocalHub(Type Type)
         services.AddSingleton(new KeptLocalHub(typeof(THub)));
     }
 
-    /// <summary>A circuit lives in one process, so Blazor's hub has nothing to tell other instances. Its class is not public.</summary>
+    /// <summary>Keeps Blazor's hub local, because a circuit lives in one process. The hub's class is found by name, because the class is not public.</summary>
     [UnconditionalSuppressMessage(
         "Trimming",
         "IL2057",

@@ -4,8 +4,8 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// A client that is connected to this instance. Writing to it never waits: while its transport is full, messages wait in a queue of its own,
-/// and it is disconnected when that exceeds its limit, or all queues together exceed theirs.
+/// A client that is connected to this instance. A write never blocks: while the transport is full, messages wait in the client's own queue, its
+/// backlog. The client is disconnected when its backlog exceeds the limit for one client, and may be when all backlogs together exceed their limit.
 /// </summary>
 internal sealed class LocalConnection(
     HubConnectionContext context,
@@ -18,7 +18,7 @@ internal sealed class LocalConnection(
 
     private readonly Lock _lock = new();
 
-    // It is null unless a write is pending.
+    // Null unless a write is pending.
     private Queue<(SharedMessage Message, int Bytes, TaskCompletionSource? Written)>? _backlog;
     private long _backlogBytes;
     private bool _isClosed;
@@ -29,13 +29,13 @@ internal sealed class LocalConnection(
 
     public string Protocol { get; } = context.Protocol.Name;
 
-    /// <summary>The audiences that it belongs to. The lock of its <see cref="LocalHub"/> guards them.</summary>
+    /// <summary>The audiences that the connection belongs to. The lock of its <see cref="LocalHub"/> guards the set.</summary>
     public HashSet<Audience> Audiences { get; } = [];
 
     /// <summary>Writes a message after all earlier ones.</summary>
     /// <param name="message">The message, which must have a form in the connection's protocol.</param>
     /// <param name="bytes">The size of the message.</param>
-    /// <param name="isAwaited">Whether the caller wants to wait for the transport. If not, the returned task is complete.</param>
+    /// <param name="isAwaited">Whether the caller wants to wait for the transport. If not, the returned task has already completed.</param>
     public Task Write(SharedMessage message, int bytes, bool isAwaited = false)
     {
         TaskCompletionSource? written;
@@ -102,7 +102,7 @@ internal sealed class LocalConnection(
         }
     }
 
-    /// <summary>Ends the connection, unless it has caught up. Returns the number of messages that it has missed.</summary>
+    /// <summary>Ends the connection, unless its backlog is empty. Returns the number of messages that were dropped.</summary>
     public int Disconnect()
     {
         lock (_lock)
@@ -125,7 +125,7 @@ internal sealed class LocalConnection(
         _backlogBytes += bytes;
         backlogs.Hold(this, message);
 
-        // One message may be longer than the limit.
+        // A single message may be longer than the limit without disconnecting the client.
         if (_backlogBytes > backlogs.MaxClientBytes && _backlog.Count > 1)
         {
             telemetry.ClientTooSlow(Id, _backlog.Count, backlogs.MaxClientBytes);

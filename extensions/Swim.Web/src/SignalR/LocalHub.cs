@@ -3,7 +3,10 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace Swim.Web.SignalR;
 
-/// <summary>The connections of one hub at this instance, by audience. It keeps the instance's routes in step. Any thread may use it.</summary>
+/// <summary>
+/// The connections of one hub at this instance, by <see cref="Audience"/>. Each change also updates <see cref="OwnRoutes"/>. Any thread may use this
+/// class.
+/// </summary>
 internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTelemetry telemetry)
 {
     // Up to this many excluded connections, searching their list is faster than building a set.
@@ -16,10 +19,10 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
 
     public ClientResults Results { get; } = new();
 
-    /// <summary>It is null unless the hub has another backplane too. It is set before the first connection.</summary>
+    /// <summary>The hub's other backplane; null if the hub has only Swim's. It is set before the first connection.</summary>
     public IFormerBackplane? Former { get; set; }
 
-    /// <summary>Returns the version of the routes that the peers must know to reach the connection.</summary>
+    /// <summary>Adds a connection. Returns the version of the routes that the peers must know to reach the connection.</summary>
     public ulong Add(LocalConnection connection)
     {
         List<Audience> audiences =
@@ -53,7 +56,10 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
         connection.Close();
     }
 
-    /// <summary>Returns the version of the routes that the peers must know for the change to hold, or null if the connection is not here.</summary>
+    /// <summary>
+    /// Adds a connection to a group, or removes it. Returns the version of the routes that the peers must know for the change to hold, or null if the
+    /// connection is not at this instance.
+    /// </summary>
     public ulong? ChangeGroup(string connectionId, string group, bool isAdded)
     {
         var audience = new Audience(AudienceKind.Group, group);
@@ -97,7 +103,7 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
             .Names.SelectMany(one => MembersOf(new(address.Kind, one)))
             .Any(connection => connection.Protocol == protocol && !address.Excluded.Contains(connection.Id));
 
-    /// <summary>Writes a message to its receivers at this instance, without waiting for any. Returns null if it has none.</summary>
+    /// <summary>Writes a message to its receivers at this instance, without waiting for them. Returns null if the message was written to no receiver.</summary>
     public SharedMessage? Deliver(Delivery delivery)
     {
         if (Former is not null && delivery.Excluded is [.., IFormerBackplane.Mark])
@@ -197,7 +203,7 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
     {
         public HashSet<LocalConnection> Set { get; } = [];
 
-        /// <summary>What senders iterate outside of the lock. The first send after a change makes it.</summary>
+        /// <summary>A snapshot of the set, which senders iterate outside of the lock. The first send after a change creates the snapshot.</summary>
         public LocalConnection[]? Copy { get; set; }
     }
 }

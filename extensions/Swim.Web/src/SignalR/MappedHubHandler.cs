@@ -7,8 +7,8 @@ using Microsoft.Extensions.Options;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// SignalR's own handler, which <c>MapHub</c> creates, and so tells <see cref="MappedHubs"/> of the hub. Reading the endpoints instead would
-/// build all those of the application a second time.
+/// Extends SignalR's own handler, which <c>MapHub</c> creates, to tell <see cref="MappedHubs"/> that the hub is mapped. Reading the endpoints instead
+/// would build all endpoints of the application a second time.
 /// </summary>
 internal sealed class MappedHubHandler<
     [DynamicallyAccessedMembers(

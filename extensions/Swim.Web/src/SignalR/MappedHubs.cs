@@ -11,18 +11,19 @@ namespace Swim.Web.SignalR;
 /// </summary>
 internal sealed class MappedHubs(IExtensionEffects effects, HubExtension backplane) : Extension(effects)
 {
-    // No client has this protocol. The route is in the table of each instance that maps the hub.
+    // A false protocol that no client has. Its route for a hub is in the table of each instance that maps the hub.
     private static readonly Audience Mapped = new(AudienceKind.Protocol, "swim:mapped");
     private static readonly ulong MapsAny = Mapped.RouteIn("*");
     private static readonly ulong TellsHubs = Mapped.RouteIn("");
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // Gossip may be late. Where no instance maps any hub, the web application may also start after its worker.
+    // How long a hub may be unmapped before the warning, because gossip may be late. The wait is longer if no peer maps any hub, because the web
+    // application may start after its worker.
     private static readonly TimeSpan WaitBesideOtherHubs = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WaitWithoutHubs = TimeSpan.FromSeconds(60);
 
-    // A hub that was mapped once has the right name, so its instances may stop without a warning.
+    // The hubs that were seen mapped. Such a hub has the right name, so its instances may stop without a warning.
     private readonly HashSet<string> _found = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _missingSince = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _reported = new(StringComparer.Ordinal);

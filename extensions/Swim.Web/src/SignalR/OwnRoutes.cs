@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// The routes for which this instance has connections. Each change gets the next version. Frames are handed over under the lock, so they
-/// leave in the order of their versions. Any thread may use it.
+/// The routes for which this instance has connections. A route is the hash of an <see cref="Audience"/>, such as a group or a user. Each change gets
+/// the next version. Frames are handed over under the lock, so they leave in the order of their versions. Any thread may use this class.
 /// </summary>
 /// <param name="publish">Sends a change to all other instances, without waiting.</param>
 internal sealed class OwnRoutes(Action<RouteChange> publish)
@@ -18,7 +18,7 @@ internal sealed class OwnRoutes(Action<RouteChange> publish)
     private bool _hasSentTable;
 
     /// <summary>Counts one more connection for each route.</summary>
-    /// <returns>The version from which on all these routes are in the table. Another caller may have added them a moment ago.</returns>
+    /// <returns>The first version that has all these routes. Another caller may just have added them.</returns>
     public ulong Add(ReadOnlySpan<ulong> routes)
     {
         lock (_lock)
@@ -111,7 +111,7 @@ internal sealed class OwnRoutes(Action<RouteChange> publish)
     {
         _version++;
 
-        // An instance that has always been alone sends nothing.
+        // No change is published before the table was first sent, so an instance that has always been alone sends nothing.
         if (_hasSentTable)
         {
             publish(new RouteChange(_version, added, removed));

@@ -2,7 +2,10 @@ using Swim.Host;
 
 namespace Swim.Web.SignalR;
 
-/// <summary>Finds the other instances, introduces this one to them, and forgets those that are gone.</summary>
+/// <summary>
+/// Finds the other instances, introduces this instance to them, and forgets those that are gone. An introduction is a call that makes the caller
+/// known, and asks for the peer's route table.
+/// </summary>
 /// <param name="effects">The effects of the extension.</param>
 /// <param name="peers">Shows the peers to other threads.</param>
 /// <param name="sender">Has the messages for peers that are down.</param>
@@ -16,7 +19,7 @@ internal sealed class PeerFinder(
     Action introduced
 )
 {
-    // Each instance that a peer names is called. Gossip brings any further ones.
+    // The most instances that are accepted from one peer's reply, because each of them is called. Gossip brings any further instances.
     private const int MaxNamed = 256;
 
     // A peer that introduced itself is kept for this long although the messenger does not list it, because gossip may be late.
@@ -37,7 +40,7 @@ internal sealed class PeerFinder(
     /// <summary>Brings the peers in line with the messenger's receivers, and asks again for unknown tables.</summary>
     public void Review()
     {
-        // A sender may begin an outage at any moment, and a list from before that must not end it.
+        // The peers that are down are read first, because a sender may begin an outage at any time, and an older list of receivers must not end that outage.
         var down = Array.FindAll(peers.All, peer => peer.Outage.IsActive);
         var listed = effects.Topic.Receivers;
 
@@ -59,7 +62,10 @@ internal sealed class PeerFinder(
         }
     }
 
-    /// <summary>Takes a sign that an instance can be reached. Returns its peer, or null if the identity is this member's.</summary>
+    /// <summary>
+    /// Adds an instance that is known to be reachable, or ends its outage. Returns the peer, or null for this member's own address or a new instance
+    /// after the stop.
+    /// </summary>
     public HubPeer? Add(NodeIdentity identity)
     {
         if (Find(identity) is { } peer)
@@ -100,7 +106,7 @@ internal sealed class PeerFinder(
             Remove(peer);
         }
 
-        // The peer may have returned while its mark waited to be read, and then no further change tells of it.
+        // The peer may have returned while its mark waited to be read, and then no further callback reports the return.
         Review();
     }
 
@@ -139,7 +145,10 @@ internal sealed class PeerFinder(
         }
     }
 
-    /// <summary>The peer counts as unlisted until the next review, because the sign of it may have been a call.</summary>
+    /// <summary>
+    /// Introduces this instance to a new or returning peer. The peer counts as unlisted until the next review, because it may be known only from a
+    /// call.
+    /// </summary>
     private void Meet(HubPeer peer)
     {
         peer.UnlistedSince = Now;
@@ -174,7 +183,9 @@ internal sealed class PeerFinder(
         sender.GiveUp(peer, "It was down and has not returned.");
     }
 
-    /// <summary>If the call fails, the peer's table stays unknown, so it is asked again.</summary>
+    /// <summary>
+    /// Calls a peer to make this instance known and to get the peer's table. If the call fails, the table stays unknown, so the peer is asked again.
+    /// </summary>
     private void Introduce(HubPeer peer)
     {
         peer.IsIntroducing = true;

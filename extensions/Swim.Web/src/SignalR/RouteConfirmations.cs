@@ -3,11 +3,11 @@ using Swim.Host;
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// Makes a new connection or member of a group wait until the peers send to its routes.
+/// Makes a new connection or group member wait until the peers have confirmed its routes, and so send it their messages.
 /// <para>
-/// A silent peer is waited for only once. It is sent the start of a table that is never completed, which makes its copy unknown. After
-/// <see cref="HubPeers.TrustTime"/> it has either read that, or is so far behind that it trusts no copy. Either way it sends everything to
-/// this instance, until it asks for the table again.
+/// A silent peer is waited for only once, and is then dismissed: the peer is sent the first part of a table whose rest never follows, which makes its
+/// copy unknown. After <see cref="HubPeers.TrustTime"/> the peer has either read that part, or is so far behind that it trusts no copy. Either way
+/// the peer sends every message to this instance, until it asks for the table again.
 /// </para>
 /// </summary>
 internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers peers, Action<long> wakeAt)
@@ -15,7 +15,7 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
     // The margin covers clocks that run at different rates.
     private static readonly TimeSpan MaxWait = HubPeers.TrustTime * 1.05;
 
-    // A dismissal costs the transfer of the whole table, so a peer that is only a little late gets none.
+    // How long a peer may be silent before it is dismissed. A slightly late peer is spared, because a dismissal costs a transfer of the whole table.
     private static readonly TimeSpan DismissAfter = TimeSpan.FromMilliseconds(500);
 
     // All waits are equally long, so the oldest expires first.
@@ -36,7 +36,7 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         return ended.Task;
     }
 
-    /// <summary>Does the same under the lock, and calls back at once or later.</summary>
+    /// <summary>Calls back, at once or later, when <see cref="ConfirmAsync"/> would complete. The caller holds the extension's lock.</summary>
     public void Confirm(ulong version, Action ended)
     {
         var lagging = Lagging(version);
@@ -79,7 +79,7 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
     /// <summary>Dismisses the peers that have been silent for long enough, and ends the waits for those whose dismissal has taken effect.</summary>
     public void ReviewSilent() => Array.ForEach(peers.All, Review);
 
-    /// <summary>No tick follows the stop, so nothing may wait for one.</summary>
+    /// <summary>Ends all waits, now and in future, because no tick follows the stop.</summary>
     public void Stop()
     {
         _isStopped = true;
@@ -165,7 +165,10 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
         }
     }
 
-    /// <summary>A peer that only refuses connections, as when its sidecar restarts, may still run and trust its copy. So it is waited for.</summary>
+    /// <summary>
+    /// Whether a call's outcome ends the wait for a peer. A peer that only refuses connections, as when its sidecar restarts, is still waited for,
+    /// because that peer may be running and trust its copy.
+    /// </summary>
     private bool IsSettled(HubPeer peer, Exception? failure) =>
         failure switch
         {

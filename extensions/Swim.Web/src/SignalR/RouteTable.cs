@@ -1,8 +1,9 @@
 namespace Swim.Web.SignalR;
 
 /// <summary>
-/// A copy of another instance's routes. It is either complete as of one version, or unknown. An unknown table may contain every route, so
-/// whatever goes wrong here costs needless messages and loses none. Any thread may use it.
+/// A copy of another instance's routes, which are the hashes of the audiences that have connections at that instance. The copy either has all routes
+/// of one version, or is unknown. An unknown table is assumed to contain every route, so a fault here causes needless messages and loses none. Any
+/// thread may use this class.
 /// </summary>
 /// <param name="capacity">The most routes that it keeps. A larger table stays unknown.</param>
 internal sealed class RouteTable(int capacity = RouteTable.MaxRoutes)
@@ -30,7 +31,7 @@ internal sealed class RouteTable(int capacity = RouteTable.MaxRoutes)
         }
     }
 
-    /// <summary>Unlike <see cref="MayContain"/>, it is false while the table is unknown.</summary>
+    /// <summary>Whether the table is known and has the route. Unlike <see cref="MayContain"/>, this method returns false while the table is unknown.</summary>
     public bool Contains(ulong route)
     {
         lock (_lock)

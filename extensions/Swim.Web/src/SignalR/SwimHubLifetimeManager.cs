@@ -13,7 +13,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
 {
     private static readonly string[] NoName = [Audience.All.Name];
 
-    // The longest that a call can wait. The caller's token usually ends the wait sooner.
+    // The timeout of a call for a client's result. The caller's token usually ends the wait sooner.
     private static readonly TimeSpan ResultTimeout = TimeSpan.FromDays(1);
 
     private readonly HubBackplane _backplane;
@@ -246,7 +246,10 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
     private static IEnumerable<string> NotEmpty(IReadOnlyList<string> names) =>
         names.Where(name => !string.IsNullOrEmpty(name));
 
-    /// <summary>The token ends only the wait for room. Cancelling the send itself would leave some clients with the message and others without.</summary>
+    /// <summary>
+    /// Sends a message to some audiences. The token ends only the wait for room in the buffers, because cancelling the send itself would leave some
+    /// clients with the message and others without.
+    /// </summary>
     private Task SendAsync(
         AudienceKind kind,
         string[] names,

@@ -42,11 +42,14 @@ public sealed class SwimSignalROptions
     /// </remarks>
     public long? MaxTotalBacklogBytes { get; set; }
 
-    /// <summary>By default one slow client cannot fill half of it, and so makes no sender wait.</summary>
+    /// <summary>The limit of all backlogs together. By default one slow client cannot fill half of this limit, and so makes no sender wait.</summary>
     internal long TotalBacklogLimit =>
         MaxTotalBacklogBytes ?? 5L * Math.Max(MaxClientBacklogBytes, DefaultClientBacklogBytes) / 2;
 
-    /// <summary>A client that takes no message for this long has stalled. An application that sets the limit relies on the wait for any client.</summary>
+    /// <summary>
+    /// A client that accepts no message for this long has stalled. No client counts as stalled if the application sets the total limit, because that
+    /// application relies on senders waiting for every client.
+    /// </summary>
     internal TimeSpan StallTime => MaxTotalBacklogBytes is null ? TimeSpan.FromSeconds(1) : TimeSpan.MaxValue;
 
     /// <exception cref="ArgumentException">An option is out of bounds.</exception>
@@ -74,7 +77,9 @@ public sealed class SwimSignalROptions
         }
     }
 
-    /// <summary>The name of the backplane's messages. An application name that does not fit into it is replaced by its hash.</summary>
+    /// <summary>
+    /// Validates the options, and returns the topic of the backplane's messages. A name that is too long or not ASCII is replaced by its hash.
+    /// </summary>
     /// <exception cref="ArgumentException">An option is out of bounds.</exception>
     internal string ValidateAndGetTopic(string? applicationName)
     {
