@@ -26,7 +26,7 @@ internal sealed class StateMode : IAsyncDisposable
     private readonly MeterListener _listener = new();
     private long _streamBytes;
 
-    // The statistics of a member have only its datagrams.
+    // Listens to the metrics, because the statistics of a member count only its datagrams.
     private StateMode()
     {
         _listener.InstrumentPublished = (instrument, listener) =>

@@ -67,7 +67,9 @@ internal sealed class CacheCluster(CacheVariant variant, int instances)
     private static double Milliseconds(long from, long to) =>
         Stopwatch.GetElapsedTime(from, to).TotalMilliseconds;
 
-    /// <summary>Removes keys until the runtime has almost stopped compiling. Faults do not count, because a new instance may clear its memory.</summary>
+    /// <summary>
+    /// Removes keys until the runtime has almost stopped compiling. Failed removals are ignored here, because a new instance may clear its cache.
+    /// </summary>
     private async Task WarmUpAsync()
     {
         var compiledBefore = 0.0;

@@ -14,7 +14,7 @@ internal sealed record CacheVariant(string System, bool WaitsForAll)
     public override string ToString() => WaitsForAll ? $"{System} with WaitForAllInstances" : System;
 }
 
-/// <summary>The first line that an instance's process reads. It answers with its <see cref="ICacheInstance.Address"/>.</summary>
+/// <summary>The first line that an instance's process reads. The process answers with its <see cref="ICacheInstance.Address"/>.</summary>
 internal sealed record CacheSetup(CacheVariant Variant, int Instances, string? FirstAddress, string Key);
 
 /// <summary>Each further line that an instance's process reads. All times are those of the monotonic clock, which the processes share.</summary>

@@ -9,16 +9,16 @@ using ZiggyCreatures.Caching.Fusion.Backplane.StackExchangeRedis;
 
 namespace Swim.Benchmarks.Caches;
 
-/// <summary>The cache of one process, which has only a memory. Its entries outlast the benchmark.</summary>
+/// <summary>The cache of one process. The cache has no second level, and its entries outlast the benchmark.</summary>
 internal interface ICacheInstance : IAsyncDisposable
 {
     /// <summary>What the other instances need in order to find instance 0.</summary>
     string Address { get; }
 
-    /// <summary>Whether it knows the other instances.</summary>
+    /// <summary>Whether this instance knows the other instances.</summary>
     bool IsReady { get; }
 
-    /// <summary>Returns the cached value. After a miss it stores and returns the given one.</summary>
+    /// <summary>Returns the cached value. After a miss, stores and returns <paramref name="loaded"/>.</summary>
     ValueTask<string> ReadAsync(string key, string loaded);
 
     ValueTask RemoveAsync(string key);

@@ -2,12 +2,12 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Caches;
 
-/// <summary>Caches beside FusionCache. <c>measurements/caches.md</c> has the method and the figures.</summary>
+/// <summary>Compares Swim's caches with FusionCache. <c>measurements/caches.md</c> has the method and the figures.</summary>
 internal sealed class CachesMode(CachesOptions options)
 {
     private const int MaxRounds = 90;
 
-    // A round lasts a second, so the lowest rate needs more of them for enough samples.
+    // The rates of removals. A round lasts a second, so the lowest rate needs more rounds for enough samples.
     private static readonly (int PerSecond, int QuietRounds)[] Loads = [(1_000, 20), (10_000, 20), (10, 60)];
 
     private readonly List<object> _misses = [];

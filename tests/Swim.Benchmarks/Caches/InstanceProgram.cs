@@ -10,7 +10,7 @@ internal sealed class InstanceProgram(ICacheInstance cache)
     // The kernel adds about 50 microseconds to each sleep.
     private const int PollMicroseconds = 100;
 
-    // A key that is still there this long after the end of its round counts as not removed.
+    // The timeout of a removal: a key that is still cached this long after the end of its round counts as not removed.
     private const int PatienceSeconds = 5;
 
     private PlannedRemoval[] _plan = [];
@@ -42,7 +42,9 @@ internal sealed class InstanceProgram(ICacheInstance cache)
         }
     }
 
-    /// <summary><see cref="Thread.Sleep(int)"/> takes at least a millisecond, which is more than the delays that are measured.</summary>
+    /// <summary>
+    /// Sleeps for microseconds. <see cref="Thread.Sleep(int)"/> takes at least a millisecond, which is more than the delays that are measured.
+    /// </summary>
     [DllImport("libc", EntryPoint = "usleep")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Sleep(int microseconds);

@@ -11,7 +11,7 @@ internal sealed record HitCost(string System, double Nanoseconds, double Bytes);
 /// <summary>Times hits in one process. The caches take turns in short rounds, so that a change in the machine's speed affects them alike.</summary>
 internal static class LocalHits
 {
-    // A turn is much shorter than a time slice, so the median has no time in which another process ran.
+    // The passes over the keys in one turn. A turn is much shorter than a time slice, so the median turn is not interrupted by another process.
     private const int Passes = 2;
     private const int Rounds = 3001;
 

@@ -21,7 +21,10 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
     public const string NoStreams = "--no-streams";
     public const string FastCrashDetection = "--fast-crash-detection";
 
-    /// <summary>Among 257 to 512 members, each member of memberlist exchanges its whole table once in this time. A shorter phase can miss that cost.</summary>
+    /// <summary>
+    /// The length of the idle phase. With 257 to 512 members, each memberlist member exchanges its whole table once in this time, so a shorter phase
+    /// can miss that cost.
+    /// </summary>
     public const int IdleSeconds = 150;
 
     public static readonly string[] AllSystems = ["swim", PeerSystem.SwimFast, "memberlist"];
@@ -83,7 +86,7 @@ internal sealed record ClusterMode(int[] Sizes, string[] Systems, int Rounds, Ti
             $"{row.Members, 4} members  {row.Figure, -54} Swim {row.Swim, 10:#,0.##}   with fast crash detection {row.SwimFast, 10:#,0.##}   memberlist {row.Memberlist, 10:#,0.##}"
         );
 
-    /// <summary>A round without a figure counts as the worst.</summary>
+    /// <summary>Returns the median of a figure over the rounds. A round that lacks the figure counts as the worst.</summary>
     private static double? MedianOf(List<Dictionary<string, double?>> rounds, string figure)
     {
         var median = Report.Quantile(

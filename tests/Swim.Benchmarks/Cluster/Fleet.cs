@@ -14,7 +14,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
 {
     public const int FirstPort = 10_000;
 
-    /// <summary>The first members are the seeds. They stay, and count the false Downs.</summary>
+    /// <summary>The number of seeds. The seeds are the first members. They never end, and they count the running members that are declared Down.</summary>
     public const int Seeds = 3;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
@@ -35,7 +35,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
         return AskAsync("start", _ports[^1]);
     }
 
-    /// <summary>Ends so many of the oldest members that are no seeds, with one command.</summary>
+    /// <summary>Ends the oldest members that are not seeds, with one command.</summary>
     /// <param name="verb"><c>leave</c> or <c>crash</c>.</param>
     /// <param name="count">How many members end.</param>
     public Task EndOldestAsync(string verb, int count) =>
@@ -53,7 +53,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
             : throw new BenchmarkException($"The members have ended at the command {verb}.");
     }
 
-    /// <summary>Acts, and then waits until no member is counted by a question.</summary>
+    /// <summary>Runs an action, repeats the question to the process until the answer is 0 members, and returns the cost of that phase.</summary>
     public async Task<PhaseCost> MeasureAsync(Func<Task> act, string question = "incomplete")
     {
         var whole = Stopwatch.StartNew();

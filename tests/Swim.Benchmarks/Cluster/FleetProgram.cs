@@ -78,7 +78,9 @@ internal sealed class FleetProgram(bool hasStreams, bool detectsCrashesFast)
         }
     }
 
-    /// <summary>Swim gossips tags apart from their member, so this also looks for those of the last 20 in the table.</summary>
+    /// <summary>
+    /// Whether a snapshot lists all other running members, and has the tags of the last 20. Tags are checked because Swim gossips them separately.
+    /// </summary>
     private bool IsComplete(SwimSnapshot<NodeIdentity> snapshot) =>
         snapshot.Members.Count == _running.Count - 1
         && snapshot.Members.TakeLast(20).All(other => snapshot.TryGetMetadata(other.Identity, out _));

@@ -11,20 +11,20 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan? idleTime)
     private const int Replacements = 60;
     private const int Visitors = 60;
 
-    // A member that only probes sends under 500 bytes a second.
+    // The traffic below which the gossip counts as ended. A member that only probes sends under 500 bytes a second.
     private const int QuietBytesPerSecond = 1000;
 
     private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(100);
 
-    // After a change, Swim keeps its connections for 30 seconds, and memberlist the members that have left.
+    // The wait after a change. Swim keeps its connections for 30 seconds, and memberlist keeps departed members for as long.
     private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(35);
 
     private readonly Dictionary<string, double?> _figures = [];
 
-    /// <summary>Returns the figures by their names. Less is better in each. Those of phases that did not run are missing.</summary>
+    /// <summary>Returns the figures by their names. A lower figure is always better. The figures of phases that did not run are missing.</summary>
     public async Task<Dictionary<string, double?>> RunAsync()
     {
-        // The heap with the seeds alone has what the runtime and the library need once.
+        // The heap with only the seeds is the baseline: the memory that the runtime and the library need once per process.
         await fleet.MeasureAsync(() => RepeatAsync(Fleet.Seeds, StartInterval, fleet.StartAsync));
         var bare = await fleet.AskAsync("heap");
 

@@ -10,7 +10,7 @@ internal sealed class MeasuredApplication(FootprintProgram program) : ProcessClu
 {
     private const int Instances = 3;
 
-    // An instance has compiled what its start needs by then, and so does not slow the next one.
+    // The wait after a start. By then the instance has compiled its startup code, and so does not slow the next instance.
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(2);
 
     private readonly List<double> _starts = [];
@@ -68,7 +68,9 @@ internal sealed class MeasuredApplication(FootprintProgram program) : ProcessClu
         }
     }
 
-    /// <summary>It uses a bare socket, because the first request of an <see cref="HttpClient"/> would add that client's own start.</summary>
+    /// <summary>
+    /// Times one request over a bare socket, because the first request of an <see cref="HttpClient"/> would include that client's own startup.
+    /// </summary>
     private async Task<double> TimeRequestAsync(Uri url)
     {
         using var client = new TcpClient();

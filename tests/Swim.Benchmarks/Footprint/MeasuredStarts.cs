@@ -6,7 +6,7 @@ namespace Swim.Benchmarks.Footprint;
 /// <summary>Starts one instance after the other until it is healthy. If the variant has Swim, each joins two running instances.</summary>
 internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<ChildProcess>
 {
-    // A suspicion or a warning that the start has caused comes within this time.
+    // How long a new instance is watched. A suspicion or a warning that the start has caused comes within this time.
     private static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(3);
 
     public async Task StartOthersAsync()
@@ -64,7 +64,7 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
         return start;
     }
 
-    /// <summary>Returns the processor time of an instance and its compiled methods.</summary>
+    /// <summary>Waits until an instance is healthy, and returns its processor time and the number of its compiled methods.</summary>
     private async Task<int[]> AwaitHealthAsync(ChildProcess instance)
     {
         await instance.TypeAsync("health");

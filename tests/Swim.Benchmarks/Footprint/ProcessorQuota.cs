@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Swim.Benchmarks.Footprint;
 
-/// <summary>Limits a process as Linux limits a container, which needs no privilege here: it runs for a share of each 100 ms, and is stopped for the rest.</summary>
+/// <summary>
+/// Limits a process as Linux limits a container, but without privileges: the process runs for a share of each 100 ms, and is stopped for the rest.
+/// </summary>
 internal sealed class ProcessorQuota : IDisposable
 {
     private const int Continue = 18;

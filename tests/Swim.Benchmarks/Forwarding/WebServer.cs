@@ -8,7 +8,7 @@ using Swim.Partitioning;
 
 namespace Swim.Benchmarks.Forwarding;
 
-/// <summary>What a process of the forwarding benchmark is.</summary>
+/// <summary>The role of one process in the forwarding benchmark.</summary>
 /// <param name="Key">The key of the cluster.</param>
 /// <param name="Seed">The member to join; null for the owner of all keys.</param>
 /// <param name="ProxyTo">If it is given, the process is no member, but YARP alone with this destination.</param>

@@ -11,7 +11,9 @@ namespace Swim.Benchmarks.Limits;
 
 internal sealed record LimitSetup(string Key, string Redis, int Members, string? Seed);
 
-/// <summary>Requests for random keys with a new prefix. Without workers it is a thousand, one at a time, whose delays are measured.</summary>
+/// <summary>
+/// A round of requests for random keys with a new prefix. A round without workers makes 1,000 requests, one at a time, and measures their delays.
+/// </summary>
 internal sealed record LimitRound(
     string System,
     string Prefix,
@@ -38,7 +40,7 @@ internal sealed class LimitMember(IServiceProvider services, IConnectionMultiple
 {
     private const int SingleRequests = 1_000;
 
-    // It outlasts a round, so the grants of a round can be compared with the limit.
+    // The window of the rate limit. The window outlasts a round, so the grants of a round can be compared with the limit.
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
     public static async Task<int> RunAsync()

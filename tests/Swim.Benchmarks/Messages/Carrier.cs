@@ -27,7 +27,7 @@ internal static class Payload
 {
     public const int MinSize = 3 * sizeof(long);
 
-    /// <summary>The time is that of the machine's monotonic clock, which all processes share.</summary>
+    /// <summary>Writes the number and the current time into a payload. The time is that of the machine's monotonic clock, which all processes share.</summary>
     public static byte[] Fill(byte[] payload, long number)
     {
         BinaryPrimitives.WriteInt64LittleEndian(payload, number);

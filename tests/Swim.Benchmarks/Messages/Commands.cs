@@ -26,10 +26,10 @@ internal sealed record Load(string Work, int Bytes, double Seconds, int? PerSeco
     public bool GoesToAll => Work != Call;
 }
 
-/// <summary>The first line that a member's process reads. It answers with its <see cref="ICarrier.Address"/>.</summary>
+/// <summary>The first line that a member's process reads. The process answers with its <see cref="ICarrier.Address"/>.</summary>
 internal sealed record Setup(Variant Variant, int Index, int Members, string? FirstAddress, string? Key);
 
-/// <summary>Each further line that a member's process reads. It answers each with one line.</summary>
+/// <summary>Each further line that a member's process reads. The process answers each command with one line.</summary>
 [JsonDerivedType(typeof(GetReady), nameof(GetReady))]
 [JsonDerivedType(typeof(Begin), nameof(Begin))]
 [JsonDerivedType(typeof(Finish), nameof(Finish))]
@@ -41,7 +41,7 @@ internal abstract record Command
     /// <summary>Member 0 begins to send, and the others begin to expect that.</summary>
     public sealed record Begin(Load Load) : Command;
 
-    /// <summary>Asks for the <see cref="Tally"/> of the load. A subscriber first waits for so many messages.</summary>
+    /// <summary>Asks for the <see cref="Tally"/> of the load. A subscriber first waits for the published number of messages.</summary>
     public sealed record Finish(long Published) : Command;
 
     public sealed record ReadVitals : Command;
@@ -49,7 +49,7 @@ internal abstract record Command
 
 /// <summary>What one member saw of a load.</summary>
 /// <param name="Count">The messages that it sent or received.</param>
-/// <param name="Faults">The messages that were missing, out of order or damaged, and the marks.</param>
+/// <param name="Faults">The messages that were missing, out of order or damaged, and the marks, which report missing messages or a sender that is gone.</param>
 /// <param name="BeganAt">The monotonic clock when it began.</param>
 /// <param name="EndedAt">The monotonic clock after its last message.</param>
 /// <param name="DelaysMs">The delay of each message, if the load has a fixed rate.</param>

@@ -78,7 +78,7 @@ internal sealed class MessageCluster(Variant variant, int members, string mode =
         );
     }
 
-    /// <summary>The first is that of the sender.</summary>
+    /// <summary>Reads the vitals of all members, beginning with the sender.</summary>
     public Task<Vitals[]> ReadVitalsAsync() =>
         AskAllAsync<Vitals>(Enumerable.Range(0, members), new Command.ReadVitals());
 

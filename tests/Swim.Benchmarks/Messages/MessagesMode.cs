@@ -2,7 +2,7 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Messages;
 
-/// <summary>Direct messages beside Redis. <c>measurements/messages.md</c> has the method and the figures.</summary>
+/// <summary>Compares Swim's direct messages with Redis. <c>measurements/messages.md</c> has the method and the figures.</summary>
 internal static class MessagesMode
 {
     public static Task<int> RunAsync(string[] arguments) =>

@@ -8,7 +8,7 @@ namespace Swim.Benchmarks.Messages;
 /// </summary>
 internal sealed class ProgressBoard : IDisposable
 {
-    // Each count has its own cache line.
+    // The bytes between two counts, so that each count has its own cache line.
     private const int Stride = 128;
 
     private readonly MemoryMappedFile _file;

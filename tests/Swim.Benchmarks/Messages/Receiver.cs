@@ -55,7 +55,7 @@ internal sealed class Receiver
         }
     }
 
-    /// <summary>Waits for the last of so many messages.</summary>
+    /// <summary>Waits until the last published message has arrived or the timeout has passed, and returns the tally.</summary>
     public async Task<Tally> FinishAsync(long published)
     {
         lock (_lock)

@@ -63,7 +63,7 @@ internal sealed class RedisCarrier : ICarrier
         }
     }
 
-    // The server has confirmed each subscription before its member answers for the first time.
+    // Returns at once, because the server has confirmed each subscription before the subscribing member answers for the first time.
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public ValueTask PublishAsync(long number, int bytes)
@@ -98,7 +98,7 @@ internal sealed class RedisCarrier : ICarrier
         _board.Dispose();
     }
 
-    /// <summary>It subscribes with queues, because the client's other form of subscription does not keep the order.</summary>
+    /// <summary>Subscribes with queues, because the client's other form of subscription does not keep the order.</summary>
     private async Task SubscribeAsync(int member, Receiver receiver)
     {
         if (member == 0)

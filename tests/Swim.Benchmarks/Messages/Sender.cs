@@ -39,7 +39,7 @@ internal sealed class Sender(ICarrier carrier, int members, Load load)
     private static Task OnOwnThread(Func<Task> work) =>
         Task.Factory.StartNew(work, default, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
 
-    /// <summary>It does not wait for replies, so a slow one holds back no later call.</summary>
+    /// <summary>Sends at a fixed rate without waiting for replies, so that a slow reply delays no later call.</summary>
     private Task SendAtRate(int perSecond)
     {
         var began = Stopwatch.GetTimestamp();

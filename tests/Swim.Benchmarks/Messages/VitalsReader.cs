@@ -25,7 +25,7 @@ internal sealed class VitalsReader : IDisposable
         _listener.Start();
     }
 
-    /// <summary>It forces no collection, so the heap is as the last one left it.</summary>
+    /// <summary>Reads the vitals without forcing a garbage collection, so the heap size is that after the last collection.</summary>
     public Vitals Read(long sent)
     {
         var heap = GC.GetGCMemoryInfo().HeapSizeBytes;

@@ -38,7 +38,7 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
             mostRemovedAfterSeconds = _mostRemoved,
         };
 
-    /// <summary>Each process gets a new port, so a replacement is a new member in every system.</summary>
+    /// <summary>Starts a member on a new port, so that a replacement is a new member in every system.</summary>
     public void StartMember(int? place = null) =>
         Add(
             new PeerProcess(
@@ -107,7 +107,10 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
         }
     }
 
-    /// <summary>No member ends meanwhile, so each removal is a false alarm. It counts once at each member that makes it.</summary>
+    /// <summary>
+    /// Drops a share of the packets, and counts the false removals. No member ends meanwhile, so each removal is false. A removal counts once at each
+    /// member that makes it.
+    /// </summary>
     public async Task MeasureLossAsync(int percent)
     {
         var before = Members.Sum(member => member.Removals);

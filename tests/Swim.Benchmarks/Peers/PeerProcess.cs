@@ -15,16 +15,16 @@ internal sealed class PeerProcess : ChildProcess
             Path.GetDirectoryName(PeerSystem.DotnetProgram)
         ) => Follow(Read, Console.Error.WriteLine);
 
-    /// <summary>The members that it lists, including itself.</summary>
+    /// <summary>The number of members that this member lists, including itself.</summary>
     public int Listed => _view.Listed;
 
-    /// <summary>The listed members that it does not doubt.</summary>
+    /// <summary>The number of listed members that this member does not suspect.</summary>
     public int Trusted => _view.Trusted;
 
-    /// <summary>How often it has removed a member from its list.</summary>
+    /// <summary>How often this member has removed another from its list.</summary>
     public int Removals => _view.Removals;
 
-    /// <summary>The programs of Swim.Peers print their views. An agent of Serf logs each change instead.</summary>
+    /// <summary>Updates the view from a printed line. The programs of Swim.Peers print their views, and an agent of Serf logs each change instead.</summary>
     private void Read(string line)
     {
         if (line.Split(' ') is ["view", var listed, var trusted])

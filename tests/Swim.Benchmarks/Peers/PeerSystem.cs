@@ -17,7 +17,7 @@ internal sealed record PeerSystem(string Name, int FirstPort)
     /// <summary>A host of .NET without a member, which shows how much of the memory is the runtime's.</summary>
     public static readonly PeerSystem EmptyHost = new("empty", 10_000);
 
-    /// <summary>Their ports are below those that Linux gives to outgoing connections.</summary>
+    /// <summary>The compared systems. Their ports are below those that Linux gives to outgoing connections.</summary>
     public static readonly PeerSystem[] All =
     [
         new("swim", 11_000),
@@ -32,7 +32,7 @@ internal sealed record PeerSystem(string Name, int FirstPort)
 
     public static string GoProgram => Path.Combine(Path.GetDirectoryName(DotnetProgram)!, "memberlist");
 
-    /// <summary>Whether a program learns of a member that is doubted and not removed yet.</summary>
+    /// <summary>Whether the system tells a program of a member that is suspected and not removed yet.</summary>
     public bool ReportsDoubts => Name is "swim" or SwimFast or "akka";
 
     /// <summary>Whether a minority continues when most members crash. Akka.Cluster shuts it down.</summary>

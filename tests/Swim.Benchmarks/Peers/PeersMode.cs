@@ -2,13 +2,13 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Peers;
 
-/// <summary>Membership beside other systems, each in processes of its own.</summary>
+/// <summary>Compares Swim's membership with other systems, each in processes of its own.</summary>
 /// <param name="systems">The systems to compare.</param>
 /// <param name="size">The members of each.</param>
 /// <param name="lossPercent">The share of packets that is dropped in the last part.</param>
 internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
 {
-    /// <summary>It builds the members outside of the private network, because a build may need to fetch packages.</summary>
+    /// <summary>Runs the comparison. The members are built outside of the private network, because a build may need to fetch packages.</summary>
     public async Task<int> RunAsync(bool isInside, bool isJson)
     {
         try

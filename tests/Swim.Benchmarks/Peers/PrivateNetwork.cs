@@ -9,10 +9,10 @@ namespace Swim.Benchmarks.Peers;
 /// <summary>A network namespace with only a loopback interface, whose firewall counts and drops the packets of each system.</summary>
 internal static partial class PrivateNetwork
 {
-    /// <summary>The last argument of the process that runs inside.</summary>
+    /// <summary>The last argument of the process that runs inside the namespace.</summary>
     public const string Option = "--in-namespace";
 
-    /// <summary>Runs this program again inside, and returns its exit code. All members end with that process.</summary>
+    /// <summary>Runs this program again inside the namespace, and returns its exit code. All members end with that process.</summary>
     public static async Task<int> RunInsideAsync()
     {
         if (!OperatingSystem.IsLinux())
@@ -35,7 +35,7 @@ internal static partial class PrivateNetwork
         return process.ExitCode;
     }
 
-    /// <summary>Refuses to change a network that is in use.</summary>
+    /// <summary>Sets up the namespace for these systems. Refuses to change a network that is in use.</summary>
     public static async Task PrepareAsync(IEnumerable<PeerSystem> systems)
     {
         if (Environment.ProcessId != 1 || NetworkInterface.GetIsNetworkAvailable())

@@ -22,7 +22,7 @@ internal sealed class PresenceMode(int users, int sockets)
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(1);
 
-    // It is longer than the default LeaveDelay, so a user who was lost has left by then.
+    // The wait before a measurement. The wait is longer than the default LeaveDelay, so a user who was lost has left by then.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(7);
 
     private readonly string _key = SwimKey.Create().Reveal();

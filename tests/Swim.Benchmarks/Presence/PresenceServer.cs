@@ -10,7 +10,7 @@ namespace Swim.Benchmarks.Presence;
 
 internal sealed record PresenceSetup(string Key, string? Seed, bool HasPresence);
 
-/// <summary>Has an instance track so many users from this number on, and asks for its state.</summary>
+/// <summary>Has an instance track <c>Count</c> users, numbered from <c>From</c>, and asks for the state of the instance.</summary>
 internal sealed record PresenceCommand(int From = 0, int Count = 0, bool Collects = false);
 
 /// <param name="Member">The address of its member.</param>
@@ -65,7 +65,7 @@ internal sealed class PresenceServer(WebApplication app)
         return 0;
     }
 
-    /// <summary>It has the 36 characters of a GUID.</summary>
+    /// <summary>Returns the name of a user, which has the 36 characters of a GUID.</summary>
     public static string UserOf(int number) => $"{new Guid(number * 7919, 0, 0, new byte[8])}";
 
     public static string RoomOf(int number) => $"room-{number % 1000}";

@@ -8,7 +8,7 @@ internal static class CommandLoop
     /// <summary>The second argument of each process.</summary>
     public const string Option = "--as-member";
 
-    /// <summary>Reads the first line. Returns null if the benchmark has ended before it.</summary>
+    /// <summary>Reads the setup from the first line of the input. Returns null if the benchmark has ended before sending that line.</summary>
     public static TSetup? ReadSetup<TSetup>()
         where TSetup : class
     {

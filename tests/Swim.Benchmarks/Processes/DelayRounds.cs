@@ -2,8 +2,8 @@ namespace Swim.Benchmarks;
 
 /// <summary>
 /// The delays of one system under one load, from short rounds. The runtime compiles code again after its 30th call, so what runs once a second is
-/// still being compiled minutes after the start. On few cores that delays messages by milliseconds. The rounds in which any process has compiled
-/// are therefore kept separately.
+/// still being compiled minutes after the start. On few cores that delays messages by milliseconds. The rounds in which any process has compiled are
+/// therefore kept separately, and the others are called quiet.
 /// </summary>
 /// <param name="wanted">The number of quiet rounds that is enough.</param>
 /// <param name="readCompilingMs">Reads the time that the processes of all compared systems have spent on compiling.</param>

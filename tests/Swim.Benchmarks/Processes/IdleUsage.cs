@@ -6,7 +6,7 @@ namespace Swim.Benchmarks;
 /// <summary>What one idle process costs.</summary>
 internal sealed record IdleUsage(double MillisecondsPerSecond, double ResidentMegabytes, int Threads)
 {
-    /// <summary>The runtime compiles hot code again during a process's first minute, which is no cost of being idle.</summary>
+    /// <summary>The wait before measuring. The runtime compiles hot code again during a process's first minute, which is no cost of being idle.</summary>
     public static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(60);
 
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(40);

@@ -9,7 +9,7 @@ internal sealed record Run(DateTimeOffset Began, DateTimeOffset? Ended);
 /// <param name="until">The end of the observation.</param>
 internal sealed class Figures(Run[] runs, DateTimeOffset since, DateTimeOffset until)
 {
-    // A timer may fire just before its time, and that run must not count as a whole period late.
+    // How long before its scheduled time a run may begin. A timer may fire early, and that run must not count as a whole period late.
     private static readonly TimeSpan Earliness = TimeSpan.FromMilliseconds(100);
 
     private readonly DateTimeOffset[] _beginnings =

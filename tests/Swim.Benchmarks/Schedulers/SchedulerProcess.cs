@@ -30,10 +30,10 @@ internal sealed class SchedulerProcess : ChildProcess
         _ = Following.ContinueWith(_ => _exitedAt = DateTimeOffset.UtcNow, TaskScheduler.Default);
     }
 
-    /// <summary>Null until the host has started, and empty for the schedulers that have no address.</summary>
+    /// <summary>The address of the process. It is null until the host has started, and empty for the schedulers that have no address.</summary>
     public string? Address => _notes.FirstOrDefault(note => note.Kind == NoteKind.Started)?.Subject;
 
-    /// <summary>A run that has not reported its end has ended with the process, or is still in progress.</summary>
+    /// <summary>The runs of this process. A run that has not reported its end has ended with the process, or is still in progress.</summary>
     public IEnumerable<Run> Runs =>
         from note in _notes
         where note.Kind != NoteKind.Started

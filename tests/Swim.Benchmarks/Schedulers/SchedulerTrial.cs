@@ -4,7 +4,7 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Schedulers;
 
-/// <summary>One row: three new processes of a scheduler and a new database, in one fault.</summary>
+/// <summary>Measures one row of the table: three new processes of a scheduler, with a new database, go through one fault.</summary>
 internal sealed class SchedulerTrial(Scheduler system, SchedulersOptions options, CancellationToken stop)
     : ProcessCluster<SchedulerProcess>
 {
@@ -29,7 +29,7 @@ internal sealed class SchedulerTrial(Scheduler system, SchedulersOptions options
         _database = server.ConnectionString;
         await QueryAsync("create extension pg_stat_statements");
 
-        // One after the other, because the first creates the tables.
+        // The processes start one after the other, because the first creates the tables.
         for (var place = 0; place < Size; place++)
         {
             await StartAsync(place);

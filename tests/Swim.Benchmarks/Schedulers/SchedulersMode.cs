@@ -2,7 +2,7 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Schedulers;
 
-/// <summary>A scheduled job beside Hangfire and clustered Quartz: what each fault costs, and what the database has to do.</summary>
+/// <summary>Compares a scheduled job of Swim with Hangfire and clustered Quartz: what each fault costs, and what the database has to do.</summary>
 internal static class SchedulersMode
 {
     public const string Name = "jobs";

@@ -31,7 +31,7 @@ internal sealed class HubCarrier : ICarrier
     private const string Method = "News";
     private const int OtherGroups = 1000;
 
-    // Redis acknowledges each send, so a sender that awaited every one would measure only that round trip.
+    // Limits the sends that are not acknowledged yet. A sender that awaited each send would measure only the round trip to Redis.
     private const int SendsInFlight = 256;
 
     // Neither backplane slows a sender down for a client, so the sender stays within this many bytes of the slowest.
@@ -87,7 +87,7 @@ internal sealed class HubCarrier : ICarrier
         }
     }
 
-    // Each client has joined its groups before its member answers for the first time.
+    // Returns at once, because each client has joined its groups before its member answers for the first time.
     public Task WaitUntilReadyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public void Begin(Load load)
@@ -184,7 +184,10 @@ internal sealed class HubCarrier : ICarrier
         await _client.InvokeAsync(nameof(NewsHub.Join), groups);
     }
 
-    /// <summary>It gives up after <see cref="Receiver.Patience"/>, because the count of a client that has lost messages never catches up.</summary>
+    /// <summary>
+    /// Waits until the slowest client is within the window. The wait ends after <see cref="Receiver.Patience"/>, because a client that has lost
+    /// messages never catches up.
+    /// </summary>
     private void WaitForRoom(int window)
     {
         if (_sent - _readByAll < window)

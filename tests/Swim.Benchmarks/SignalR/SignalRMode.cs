@@ -2,7 +2,7 @@ using Swim.Benchmarks.Messages;
 
 namespace Swim.Benchmarks.SignalR;
 
-/// <summary>The SignalR backplane beside Microsoft's for Redis. <c>measurements/signalr.md</c> has the method and the figures.</summary>
+/// <summary>Compares Swim's SignalR backplane with Microsoft's for Redis. <c>measurements/signalr.md</c> has the method and the figures.</summary>
 internal static class SignalRMode
 {
     public const string Usage = """

@@ -109,7 +109,7 @@ internal static class StoresMode
         return delays;
     }
 
-    /// <summary>Each caller has its own keys, so no caller waits for the lock or the row of another.</summary>
+    /// <summary>Measures the rate of many callers. Each caller has its own keys, so no caller waits for the lock or the row of another.</summary>
     private static async Task<double> MeasureRateAsync(StoreWork work)
     {
         var watch = Stopwatch.StartNew();
