@@ -3,7 +3,7 @@ namespace Swim.Compatibility.Tests;
 /// <summary>Runs a .NET program as a process of its own.</summary>
 internal static class DotnetCommand
 {
-    // The programs have shorter deadlines of their own, which say more about what went wrong.
+    // The default timeout of a program. The programs have shorter deadlines of their own, which say more about what went wrong.
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     /// <summary>

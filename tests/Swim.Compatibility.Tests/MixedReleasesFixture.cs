@@ -3,7 +3,7 @@
 namespace Swim.Compatibility.Tests;
 
 /// <summary>
-/// Packs the mixed releases unless they are in the cache, and builds their programs. That happens before the first test, because a
+/// Packs the releases of <see cref="Release.Mixed"/> unless they are in the cache, and builds their programs. That happens before the first test, because a
 /// compiler would disturb the clusters.
 /// </summary>
 public sealed class MixedReleasesFixture : IAsyncLifetime

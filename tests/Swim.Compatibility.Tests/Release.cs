@@ -61,7 +61,10 @@ internal sealed class Release
 
     public string Version { get; }
 
-    /// <summary>The program that was compiled against this release, as its users have it. It skips the test unless the release is mixed.</summary>
+    /// <summary>
+    /// The program that was compiled against this release, with the release's libraries. Reading it skips the test unless the release is in
+    /// <see cref="Mixed"/>.
+    /// </summary>
     public ReleasedProgram WithOwnLibraries => IfMixed()._program;
 
     /// <summary>The same program after an update of the packages, without being compiled again.</summary>
@@ -73,7 +76,7 @@ internal sealed class Release
     public static IEnumerable<Release> From(string version) =>
         All.SkipWhile(release => release != Of(version));
 
-    /// <summary>Returns those of <see cref="From"/> that are mixed.</summary>
+    /// <summary>Returns the releases of <see cref="From"/> that are also in <see cref="Mixed"/>.</summary>
     public static IEnumerable<Release> MixedFrom(string version) => From(version).Intersect(Mixed);
 
     /// <summary>Returns the versions of <see cref="From"/>, for theories.</summary>
@@ -90,7 +93,7 @@ internal sealed class Release
         return this;
     }
 
-    /// <summary>Numbers are padded to one length, and the final tilde sorts 1.0.0 after 1.0.0-alpha.</summary>
+    /// <summary>Returns the key by which versions sort. Numbers are padded to one length, and the final tilde sorts 1.0.0 after 1.0.0-alpha.</summary>
     private static string SortKey(string version) =>
         Regex.Replace(version, "[0-9]+", number => number.Value.PadLeft(9, '0')) + "~";
 }

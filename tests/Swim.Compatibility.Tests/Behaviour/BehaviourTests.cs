@@ -3,8 +3,8 @@ using Swim.Compatibility.Tests.Mixed;
 namespace Swim.Compatibility.Tests.Behaviour;
 
 /// <summary>
-/// The same program plays tables of cases with the libraries of each mixed release and with today's. The tables are in
-/// <c>tests/Swim.Released/Behaviour</c>, and state the outcome of each case.
+/// The same program plays tables of cases with the libraries of each mixed release and with today's. The mixed releases are those of
+/// <see cref="Release.Mixed"/>. The tables are in <c>tests/Swim.Released/Behaviour</c>, and state the outcome of each case.
 /// </summary>
 [Collection(nameof(MixedClusters))]
 public sealed class BehaviourTests

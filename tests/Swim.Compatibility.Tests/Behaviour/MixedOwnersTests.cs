@@ -6,7 +6,7 @@ namespace Swim.Compatibility.Tests.Behaviour;
 [Collection(nameof(MixedClusters))]
 public sealed class MixedOwnersTests
 {
-    // After this many probes, each member has long known all that the others say about themselves.
+    // The probes to wait for. After this many, each member has long had the metadata of all the others.
     private const int SettledProbes = 5;
 
     public static TheoryData<string, string?> OldMembers =>
@@ -21,7 +21,7 @@ public sealed class MixedOwnersTests
     public async Task Named_members_of_today_agree_with_a_member_of_a_release(string version, string? name) =>
         Assert.True(await AgreeAsync(Release.Of(version).WithOwnLibraries, name, ReleasedProgram.Today));
 
-    /// <summary>That release had the fault, which shows that the test above can fail.</summary>
+    /// <summary>Release 459 chose different owners in this cluster, which shows that the test above can fail.</summary>
     [Fact]
     public async Task Named_members_of_release_459_disagree_with_an_unnamed_member_of_release_297() =>
         Assert.False(

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Hosting;
 namespace Swim.Compatibility.Tests.Files;
 
 /// <summary>
-/// The directory in which a release kept its Data Protection keys, and the texts that it protected with them. Each text says what became
-/// of its key.
+/// Tests the directory in which a release kept its Data Protection keys, and the texts that the release protected. Each text says what became of its
+/// key.
 /// </summary>
 public sealed class KeyRingTests
 {

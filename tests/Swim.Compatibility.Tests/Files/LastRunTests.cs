@@ -63,7 +63,7 @@ public sealed class LastRunTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>Copies the file, because the job writes to it. Returns the time of its run.</summary>
+    /// <summary>Copies the file of a release, because the job writes to the file. Returns the time of the saved run.</summary>
     private DateTimeOffset Copy(string version)
     {
         File.Copy(ReleasedFiles.PathOf(version, "last-run"), _folder["last-run"]);

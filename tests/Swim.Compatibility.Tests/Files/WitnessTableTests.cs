@@ -62,7 +62,7 @@ public sealed class WitnessTableTests : IDisposable
     {
         Copy(version);
 
-        // A member deletes rows that are an hour old, so these get the date of this test, in the unit of the release.
+        // A member deletes rows that are an hour old, so the copied rows get the date of this test, in the time unit of the release.
         var age = DateTimeOffset.UtcNow - ReleasedFiles.LastRunOf(version);
         await SelectAsync($"UPDATE {Table} SET renewed_at = renewed_at + {(long)age.TotalMilliseconds}");
         var released = await SelectAsync($"SELECT * FROM {Table}");
@@ -93,7 +93,10 @@ public sealed class WitnessTableTests : IDisposable
         );
     }
 
-    /// <summary>R24.7: a member of the release had the leader "report", and it would not see a rival that reserves it with other bits.</summary>
+    /// <summary>
+    /// R24.7: a member of the release was the leader "report". Today's member must write the same reservation, or the release would not see it as a
+    /// rival.
+    /// </summary>
     [Theory]
     [MemberData(nameof(VersionsWithReservations))]
     public async Task A_member_reserves_a_job_in_the_second_row_as_the_release_did(string version)

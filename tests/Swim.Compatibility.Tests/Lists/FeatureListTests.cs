@@ -1,6 +1,8 @@
 namespace Swim.Compatibility.Tests.Lists;
 
-/// <summary>The names that only running features show. The tour of the newest release uses all features, here with today's libraries.</summary>
+/// <summary>
+/// Checks the names that only running features show. The tour, a program of the newest release, uses all features, here with today's libraries.
+/// </summary>
 public sealed class FeatureListTests
 {
     private const string LogPrefix = "log ";

@@ -1,8 +1,8 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
-/// One process of each mixed release and one of today form a cluster, and use all their features at the same time. Each feature is tried in both
-/// directions between each two processes that have it.
+/// One process of each release in <see cref="Release.Mixed"/> and one of today form a cluster, and use all their features at the same time. Each
+/// feature is tried in both directions between each two processes that have it.
 /// </summary>
 [Collection(nameof(MixedClusters))]
 public sealed class AllFeaturesTests
@@ -27,7 +27,7 @@ public sealed class AllFeaturesTests
             .. web.Select(shop => MessagesArriveAsync(shop, all)),
             LeaseMovesToEachAsync(web),
             RemovalsArriveAsync("prices", all.FindAll(shop => shop.Program.HasSchedulesAndCaches)),
-            // Beside release 459, removals also travel as events. It lacks this cache, so these must arrive as messages.
+            // Beside release 459, removals also travel as events. That release lacks this cache, so its removals must arrive as messages.
             RemovalsArriveAsync("rates", web),
             UseWebAsync(web),
             LimitIsSharedAsync(cluster.WithWorkersAndLimits),
@@ -86,7 +86,7 @@ public sealed class AllFeaturesTests
         }
     }
 
-    /// <summary>The holder's run fails, until each has taken the lease over from another with a higher fencing token.</summary>
+    /// <summary>Makes the holder's run fail repeatedly, until each instance has taken the lease over from another with a higher fencing token.</summary>
     private static async Task LeaseMovesToEachAsync(List<Shop> shops)
     {
         var successors = new HashSet<string>();
@@ -135,7 +135,10 @@ public sealed class AllFeaturesTests
         }
     }
 
-    /// <summary>A clearing also brings the new value, so this repeats until another entry has stayed.</summary>
+    /// <summary>
+    /// Checks that a removal reaches another instance. Clearing the whole cache also brings the new value, so the check repeats until a second entry
+    /// has stayed cached.
+    /// </summary>
     private static Task RemovalArrivesAsync(string cache, string removal, Shop from, Shop to)
     {
         var what = $"'{removal}' in the {cache} at {from.Name} reaches {to.Name}";

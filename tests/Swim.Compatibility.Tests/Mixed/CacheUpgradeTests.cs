@@ -15,7 +15,7 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
     private readonly List<MemberProcess> _started = [];
     private readonly List<(MemberProcess Process, IPEndPoint Address)> _serving = [];
 
-    // When each price was replaced by the next, so their number is the current price.
+    // The times at which the price changed. The number of entries is the current price.
     private readonly List<TimeSpan> _replacedAt = [];
     private TimeSpan _stalest;
 
@@ -59,7 +59,7 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
             await RemovalArrivesAsync(Serving.First(), Serving.Last());
             await RemovalArrivesAsync(Serving.Last(), Serving.First());
 
-            // The leaving instance makes the last change, which it may take with it.
+            // The leaving instance makes the last change, so the removal for that change may be lost when the instance stops.
             var leaving = Serving.First();
             await ChangeAsync(leaving);
             _serving.RemoveAt(0);
@@ -84,7 +84,10 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
         _serving.Add((process, await starting));
     }
 
-    /// <summary>A clearing also brings the new price, so this repeats until another entry has stayed, for a key and for a tag.</summary>
+    /// <summary>
+    /// Checks that the removals of a key and of a tag arrive. Clearing the whole cache also brings the new price, so the check repeats until a second
+    /// entry has stayed cached.
+    /// </summary>
     private async Task RemovalArrivesAsync(MemberProcess from, MemberProcess to)
     {
         var deadline = _clock.Elapsed + Deadline.Generous;
@@ -101,7 +104,10 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
         }
     }
 
-    /// <summary>An instance hears its own events at once, so 20 changes without any show that none is published.</summary>
+    /// <summary>
+    /// Waits until removals no longer travel as events. An instance hears its own events at once, so 20 changes without an event show that none is
+    /// published.
+    /// </summary>
     private async Task EventsEndAsync()
     {
         var deadline = _clock.Elapsed + Deadline.Generous;
@@ -139,7 +145,9 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
         _replacedAt.Add(_clock.Elapsed);
     }
 
-    /// <summary>It needs no deadline, because a read fails when <see cref="MaxStaleTime"/> is over.</summary>
+    /// <summary>
+    /// Waits until all instances read the current price. No deadline is needed, because a read fails when <see cref="MaxStaleTime"/> is over.
+    /// </summary>
     private async Task AllAreFreshAsync()
     {
         using var glance = new PeriodicTimer(TimeSpan.FromMilliseconds(20));

@@ -39,7 +39,7 @@ internal sealed class ChatClient : IAsyncDisposable
         var client = new ChatClient(shop, login, through);
         await client._hub.StartAsync(Deadline.Token);
 
-        // A client counts as connected slightly before the hub knows it, so it waits for the answer to a first call.
+        // A client counts as connected slightly before the hub knows the client, so this method waits for the answer to a first call.
         await client.InvokeAsync("Join", client.Id, "connected");
         return client;
     }
@@ -48,7 +48,7 @@ internal sealed class ChatClient : IAsyncDisposable
     public Task<string?> InvokeAsync(string method, params string[] arguments) =>
         _hub.InvokeCoreAsync<string?>(method, [.. arguments], Deadline.Token).Within($"{method} returns");
 
-    /// <summary>Waits until it has heard so many texts, and returns all that it has heard.</summary>
+    /// <summary>Waits until the client has received <paramref name="count"/> texts, and returns all received texts.</summary>
     public async Task<string[]> HearAsync(int count)
     {
         await Deadline.UntilAsync(

@@ -30,7 +30,7 @@ public sealed class CrashBesideReleasesTests
         var crashed = victim.Identity;
         await victim.DisposeAsync();
 
-        // The prober's own suspicions last as long as this test may, so only the closed port can end one in time.
+        // The prober's suspicions last as long as this test may run, so only the closed port can end a suspicion in time.
         await Deadline.UntilAsync(
             () => prober.Evidence.Any(piece => piece.Kind == EvidenceKind.OwnClosedPortReport),
             () => "the prober finds the port closed"

@@ -116,7 +116,7 @@ public sealed class JobUpgradeTests
     {
         var oldest = cluster.Serving[0];
 
-        // The counts end with the last instance that has rate limits. By then they have passed through all the others.
+        // The counts of the rate limit end with the last instance that has rate limits. By then the counts have passed through all the others.
         if (cluster.WithWorkersAndLimits is [var last] && last == oldest)
         {
             await limit.AssertExactAsync([last]);
@@ -141,7 +141,7 @@ public sealed class JobUpgradeTests
         await StateChecks.FlagIsAsync(farewell, cluster.WithWatchesAndMarks);
     }
 
-    /// <summary>Each request has one attempt, because a user who is anonymous once has been logged out.</summary>
+    /// <summary>Checks that each user is still logged in. No request is repeated, because a user who is anonymous once has been logged out.</summary>
     private static async Task AllAreLoggedInAsync(ShopCluster cluster, List<Login> logins)
     {
         foreach (var shop in cluster.Serving.Where(shop => shop.Program.HasMessagesAndWeb))

@@ -3,10 +3,10 @@ namespace Swim.Compatibility.Tests.Mixed;
 /// <summary>Takes permits of the shop's rate limit, whose window outlasts a test, and counts those that any instance has granted.</summary>
 internal sealed class OrderLimit
 {
-    /// <summary>The permits of each key. An instance prefetches none of so few, so none is lost when it stops.</summary>
+    /// <summary>The permits of each key. With so few permits an instance prefetches none, so no permit is lost when an instance stops.</summary>
     public const int Permits = 24;
 
-    // With so many keys, each instance owns some.
+    // The number of keys, which is high enough that each instance owns some.
     private const int Keys = 64;
 
     private static readonly string Command = $"order {string.Join(' ', Enumerable.Range(0, Keys))}";
@@ -24,7 +24,9 @@ internal sealed class OrderLimit
         }
     }
 
-    /// <summary>Uses the limit at a new instance, and waits until that counts keys. Only an owner can take over the counts of another.</summary>
+    /// <summary>
+    /// Uses the limit at a new instance, and waits until that instance counts keys, because only an owner can take over the counts of another.
+    /// </summary>
     public async Task BeginAtAsync(Shop shop)
     {
         await TakeAsync(shop);

@@ -25,7 +25,7 @@ internal sealed class ReleasedSeed : IAsyncDisposable
 
     public MemberProcess Member { get; }
 
-    /// <summary>The options of a member that joins it.</summary>
+    /// <summary>The options of a member that joins this seed.</summary>
     public SwimNodeOptions Options =>
         new()
         {

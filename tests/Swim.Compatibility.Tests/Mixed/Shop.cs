@@ -28,14 +28,14 @@ internal sealed record Shop(
         }
     );
 
-    /// <summary>Has it carry out a command whose reply is a text or null.</summary>
+    /// <summary>Sends a command to the process, and returns the reply, which is a text or null.</summary>
     public async Task<string?> AskAsync(string line) => (await Process.AskAsync(line)).GetString();
 
-    /// <summary>Repeats a command whose reply is a list of names, until it has exactly these.</summary>
+    /// <summary>Repeats a command whose reply is a list of names, until the list has exactly the names of the expected shops.</summary>
     public Task UntilNamesAsync(string command, IEnumerable<Shop> expected) =>
         UntilTextsAsync(command, expected.Select(shop => shop.Name));
 
-    /// <summary>Repeats a command whose reply is a list of texts, until it has exactly these.</summary>
+    /// <summary>Repeats a command whose reply is a list of texts, until the list has exactly the expected texts.</summary>
     public Task UntilTextsAsync(string command, IEnumerable<string> expected) =>
         Deadline.PollAsync(
             async () =>
@@ -72,7 +72,7 @@ internal sealed record Shop(
     public bool IsMemberOf(JsonElement row) =>
         row.GetProperty("member").GetProperty("name").GetString() == Name;
 
-    /// <summary>Makes the first visit of a session in its memory, and returns the cookies that a browser would send with the next.</summary>
+    /// <summary>Begins a session in the memory of this instance, and returns the cookies that a browser would send with the next visit.</summary>
     public async Task<string> BeginSessionAsync()
     {
         using var response = await Http.GetAsync(new Uri(Url, "/visits"), Deadline.Token);
@@ -88,7 +88,7 @@ internal sealed record Shop(
         var key = Guid.Parse((await AskAsync("new-key"))!);
         var cookie = "";
 
-        // ASP.NET Core begins to use a new key after a moment.
+        // ASP.NET Core begins to use a new key only after a short delay.
         await Deadline.PollAsync(
             async () =>
             {
@@ -142,9 +142,9 @@ internal sealed record ShopProgram(Release Release, bool IsUpdated = false)
 
     public bool HasMessagesAndWeb => Release.From(Release.V698).Contains(Release);
 
-    /// <summary>Whether it has keyed workers, the witness, a rate limit, presence and affinity.</summary>
+    /// <summary>Whether this program has keyed workers, the witness, a rate limit, presence and affinity.</summary>
     public bool HasWorkersAndLimits => Release.From(Release.V887).Contains(Release);
 
-    /// <summary>Whether it watches and hands over flags in the shared state, and forwards the marks of connections.</summary>
+    /// <summary>Whether this program watches and hands over flags in the shared state, and forwards the carried features of connections.</summary>
     public bool HasWatchesAndMarks => Release.From(Release.V1233).Contains(Release);
 }

@@ -14,10 +14,10 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <summary>The instances that run, the oldest first.</summary>
     public IReadOnlyList<Shop> Serving => _serving;
 
-    /// <summary>Those of them that have keyed workers, the witness, a rate limit, presence and affinity.</summary>
+    /// <summary>The running instances that have keyed workers, the witness, a rate limit, presence and affinity.</summary>
     public List<Shop> WithWorkersAndLimits => _serving.FindAll(shop => shop.Program.HasWorkersAndLimits);
 
-    /// <summary>Those of them that watch and hand over flags, and forward the marks of connections.</summary>
+    /// <summary>The running instances that watch and hand over flags, and forward the carried features of connections.</summary>
     public List<Shop> WithWatchesAndMarks => _serving.FindAll(shop => shop.Program.HasWatchesAndMarks);
 
     /// <summary>Starts an instance, which has joined when this returns.</summary>

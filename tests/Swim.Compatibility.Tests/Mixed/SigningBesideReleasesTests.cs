@@ -16,7 +16,7 @@ public sealed class SigningBesideReleasesTests
         await using var leaver = SwimNode.Start(seed.Options with { Name = "leaver" });
         await using var stayer = SwimNode.Start(seed.Options with { Name = "stayer" });
 
-        // A member checks the signatures of another once it has that one's metadata, which holds the name and the public key.
+        // A member checks the signatures of a peer once it has the peer's metadata, which holds the name and the public key.
         await Deadline.UntilAsync(
             () => stayer.Members.Any(member => stayer.GetMetadata(member.Identity).Name == seed.Place.Name),
             () => "the stayer has the metadata of the released member"
