@@ -1,4 +1,4 @@
-/// Takes a step of the prober of `tla/membership/SwimCrash.tla` in the core, and says where the two differ (R14.12).
+/// Replays a step of the prober of `tla/membership/SwimCrash.tla` in the core, and reports where the core and the model differ (R14.12).
 [<RequireQualifiedAccess>]
 module Swim.Conformance.CrashReplay
 
@@ -65,7 +65,8 @@ let private at (address: int) : ModelId = { Address = address; Generation = 1 }
 let private target = at 1
 let private helper = at 2
 
-/// The target is at incarnation 1, so a stale probe is one of incarnation 0. The helper is the contact, beside which other Downs stay out of gossip.
+/// Builds the core's state before a step. The target is at incarnation 1, so a stale probe is a probe of incarnation 0. The helper is the contact of
+/// the roll call, so that other Downs stay out of gossip.
 let private stateOf (rules: Rules<ModelId>) (step: Step) : State<ModelId> =
     let record =
         Abstraction.ofRecord 1 { Generation = 1; Incarnation = 1; Status = step.Before.Status }
@@ -116,7 +117,7 @@ let private take (rules: Rules<ModelId>) (step: Step) : State<ModelId> =
     let struct (after, _) = Protocol.step rules state event
     after
 
-/// The differences in words; none if the core does what the model does.
+/// Returns the differences between the core and the model in words, or an empty list if the core does what the model does.
 let compare (step: Step) : string list =
     let config = { SwimConfig.Lan() with DownIsFinal = step.Before.DownIsFinal }
     let rules = Rules.create config (Abstraction.identities Set.empty) sizes

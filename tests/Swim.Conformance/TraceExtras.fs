@@ -8,9 +8,9 @@ type TraceSettings =
     {
         Fanout: int
         Confirmations: int
-        /// The probe periods that the shortest suspicion lasts, and so a roll call (R14.7).
+        /// The number of probe periods that the shortest suspicion lasts. A roll call, which tells whether this member is cut off, lasts as long (R14.7).
         Rounds: int
-        /// The most rounds that R14.10 and R14.11 ask for.
+        /// The most rounds that a roll call can need (R14.10, R14.11), which is the number of probe periods of the longest suspicion.
         Patience: int
     }
 
