@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Swim.FaultSimulation;
 
 /// <summary>
-/// The tests that use this class hold bytes that a release writes and reads. Members of that release are in clusters with
-/// later ones, so a test that fails here is never corrected by changing its bytes.
+/// Helps the tests that hold the exact bytes that a release writes and reads. Members of that release are in clusters with later ones, so such a test
+/// is never corrected by changing its bytes.
 /// </summary>
 internal static partial class GoldenBytes
 {
@@ -13,7 +13,7 @@ internal static partial class GoldenBytes
     public static byte[] Parse(string listing) =>
         [.. Token().Matches(listing).SelectMany(token => BytesOf(token.Value))];
 
-    /// <summary>It compares texts, because their message shows where the bytes differ.</summary>
+    /// <summary>Asserts that the bytes equal the listing. The comparison is of hexadecimal texts, so that a failure shows where the bytes differ.</summary>
     public static void AssertEqual(string listing, ReadOnlySpan<byte> actual) =>
         Assert.Equal(Convert.ToHexStringLower(Parse(listing)), Convert.ToHexStringLower(actual));
 

@@ -1,8 +1,8 @@
 namespace Swim.FaultSimulation;
 
 /// <summary>
-/// The faults that are in force. Any of them may overlap, so none undoes itself. When one ends, this class repairs everything, and
-/// applies the others again.
+/// Holds the conditions that the current faults impose on the cluster. Faults may overlap, so no fault undoes its own changes. When a fault ends,
+/// this class repairs everything, and applies the other conditions again.
 /// </summary>
 internal sealed class Conditions(VirtualCluster cluster, Action repairNames)
 {

@@ -9,7 +9,7 @@ internal enum Harm
     /// <summary>Instances start, or stop in order.</summary>
     Replacement = 1,
 
-    /// <summary>A process ends without a farewell.</summary>
+    /// <summary>A process ends without telling the other members.</summary>
     Crash = 2,
 
     /// <summary>Some instances cannot hear others, or hear them late, although those may be running.</summary>
@@ -18,10 +18,10 @@ internal enum Harm
     /// <summary>Connections break or cannot be made, while datagrams pass.</summary>
     BrokenTcp = 8,
 
-    /// <summary>The signs of a crash are missing.</summary>
+    /// <summary>The signs of a crash, such as a closed port, are missing.</summary>
     HiddenEnd = 16,
 
-    /// <summary>The signs of a crash appear for a process that is running.</summary>
+    /// <summary>The signs of a crash, such as a closed port, appear for a process that is running.</summary>
     ForgedEnd = 32,
 
     /// <summary>The application's code gets no thread.</summary>
@@ -50,22 +50,22 @@ internal enum Harm
     /// <summary>Datagrams do not pass, while TCP does.</summary>
     NoDatagrams = 16384,
 
-    /// <summary>Swim's own code gets no further thread either.</summary>
+    /// <summary>No further thread can start, even for Swim's own code.</summary>
     ThreadShortage = 32768,
 
     /// <summary>What one instance sends to another can be late or lost.</summary>
     Hindrance = Outage | BrokenTcp | SlowLink | NoDatagrams | ThreadShortage,
 
-    /// <summary>Membership changes without the consent of those concerned, so the cluster has to recover afterwards.</summary>
+    /// <summary>Members crash or become silent without leaving, so the cluster has to recover afterwards.</summary>
     Outage = Crash | Silence,
 }
 
 /// <summary>One way in which things go wrong. <see cref="All"/> has the kinds that each workload meets.</summary>
-/// <param name="Name">Its name in a timeline.</param>
-/// <param name="Harm">What it does to the cluster.</param>
-/// <param name="Durations">The seconds for which it may last.</param>
-/// <param name="Begin">Makes it happen.</param>
-/// <param name="Weight">How often it is drawn, compared with other kinds.</param>
+/// <param name="Name">The name of the fault in a timeline.</param>
+/// <param name="Harm">What the fault does to the cluster.</param>
+/// <param name="Durations">The seconds for which the fault may last.</param>
+/// <param name="Begin">Injects the fault.</param>
+/// <param name="Weight">How often this kind is drawn, compared with other kinds.</param>
 internal sealed record FaultKind(
     string Name,
     Harm Harm,
@@ -83,10 +83,13 @@ internal sealed record FaultKind(
             .. DatabaseFaults.All,
         ];
 
-    /// <summary>Whether it matters mostly while another fault happens. The schedule then lets the next faults begin within its time.</summary>
+    /// <summary>Whether this kind matters mostly while another fault happens. The schedule then lets the next faults begin during this fault.</summary>
     public bool IsBackground => (Harm & (Harm.Outage | Harm.Replacement)) == 0;
 
-    /// <summary>Whether it could take the only serving instance away. It is left out then, because nothing is promised once all are gone.</summary>
+    /// <summary>
+    /// Whether this kind could take the only serving instance away. Such a fault is then left out, because nothing is promised once all instances are
+    /// gone.
+    /// </summary>
     public bool NeedsTwo { get; init; } = (Harm & Harm.Outage) != 0;
 
     public override string ToString() => Name;

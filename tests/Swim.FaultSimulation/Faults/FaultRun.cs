@@ -1,21 +1,21 @@
 namespace Swim.FaultSimulation;
 
 /// <summary>
-/// Plays one scenario with some workloads. The cluster forms, meets its faults, and must then recover: first membership, and then each
-/// feature. The first broken promise ends the run with an exception.
+/// Plays one scenario, which is a cluster with a schedule of faults, with some workloads, each of which uses and checks one feature. The cluster
+/// forms, meets its faults, and must then recover: first membership, and then each feature. The first broken promise ends the run with an exception.
 /// </summary>
 internal sealed class FaultRun
 {
     /// <summary>The default of <c>MaxPartitionTime</c>.</summary>
     public const double PartitionSeconds = 120;
 
-    // The one bound on recovery from overlapping faults. Jobs and caches may wait for MaxPartitionTime in addition.
+    // The longest time that the recovery from overlapping faults may take. Jobs and caches may wait for MaxPartitionTime in addition.
     private const double RecoverySeconds = 30;
 
     private const double UnattendedSeconds = 40;
     private const double WatchSeconds = 0.25;
 
-    // Races are likeliest right after a change in the cluster, so the workloads then work this much faster for a moment.
+    // For how long after a change in the cluster the workloads work <see cref="RushFactor"/> times faster, because races are likeliest then.
     private const double RushSeconds = 0.25;
     private const double RushFactor = 10;
 
@@ -49,13 +49,16 @@ internal sealed class FaultRun
     /// <summary>Whether the timeline also gets what the members log.</summary>
     public bool KeepsLogs { get; init; }
 
-    /// <summary>When the last fault was over and the cluster whole again; infinite until then.</summary>
+    /// <summary>When the last fault was over and all instances saw each other again; infinite until then.</summary>
     public double CalmSince { get; private set; } = double.PositiveInfinity;
 
     /// <summary>By this time every feature must work again. It is infinite until the last fault is over.</summary>
     public double RecoveryDeadline { get; private set; } = double.PositiveInfinity;
 
-    /// <summary>The fault of a run that has just one, by which a checker looks up the manual's times; null until it has begun.</summary>
+    /// <summary>
+    /// The fault of a run that has only one fault; null in other runs, and until the fault has begun. A checker looks up the manual's times by this
+    /// fault.
+    /// </summary>
     public InjectedFault? OnlyFault =>
         Scenario is { HasTimes: true, IsOrdinaryDay: false } ? Timeline.Faults.FirstOrDefault() : null;
 
@@ -67,7 +70,10 @@ internal sealed class FaultRun
     public double Recovery(double seconds) =>
         Scenario.HasTimes ? seconds : Math.Max(seconds, RecoverySeconds);
 
-    /// <summary>Whether a fault has hindered the traffic between two processes in this time, or within the <see cref="Recovery"/> before it.</summary>
+    /// <summary>
+    /// Whether a fault has hindered the traffic between two processes in the given period, or within the <see cref="Recovery"/> time before that
+    /// period.
+    /// </summary>
     public bool IsDisturbed(
         VirtualProcess one,
         VirtualProcess other,
@@ -124,7 +130,7 @@ internal sealed class FaultRun
         _workloads.ForEach(tell);
     }
 
-    /// <summary>Adds to the timeline what the member of a new process tells, and judges its early verdicts.</summary>
+    /// <summary>Adds the events of a new process's member to the timeline, and has <see cref="EarlyDowns"/> judge that member's fast crash detection.</summary>
     public void Follow(VirtualProcess process)
     {
         EarlyDowns.Follow(process);
@@ -194,7 +200,7 @@ internal sealed class FaultRun
         Cluster.After(WatchSeconds, WatchRecovery);
     }
 
-    /// <summary>Only a packet refutes a forged end, and another fault can hold those back before any member looks Down.</summary>
+    /// <summary>Whether a fault has forged the signs of a crash, and another fault still holds back the packets that would refute those signs.</summary>
     private bool IsUnrefuted(InjectedFault fault) =>
         fault.Harm.HasFlag(Harm.ForgedEnd)
         && Timeline
@@ -219,7 +225,7 @@ internal sealed class FaultRun
         }
     }
 
-    /// <summary>Calls a workload at its pace.</summary>
+    /// <summary>Calls <see cref="Workload.Work"/> at random intervals, whose mean is <see cref="Workload.Pace"/>.</summary>
     private sealed class Pacer(FaultRun run, Workload workload)
     {
         private readonly Random _random = new(run.Cluster.Random.Next());

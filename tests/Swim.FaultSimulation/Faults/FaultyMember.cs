@@ -28,7 +28,7 @@ internal sealed class FaultyMember : ISocketObserver
     /// <summary>Adds a valid call that no feature of this release sends.</summary>
     public void AddCall(string name, byte[] payload) => _sent.Add((true, name, payload));
 
-    /// <summary>Features send little, so this sends damaged copies of their earlier messages and calls to the other members.</summary>
+    /// <summary>Sends damaged copies of this member's earlier messages and calls to the other members, because the features themselves send little.</summary>
     public void Repeat(int count)
     {
         var others = Array.FindAll(_cluster.Running, other => other != _machine);
@@ -82,7 +82,10 @@ internal sealed class FaultyMember : ISocketObserver
 
     public void Read(VirtualSocket socket, byte[] frame, Action<byte[]> give) => give(frame);
 
-    /// <summary>Returns null for a record that stays as it is. Half of them do, so that the member takes part in its features.</summary>
+    /// <summary>
+    /// Returns a damaged copy of a record, or null if the record stays intact. Half of the records stay intact, so that the member still takes part
+    /// in its features.
+    /// </summary>
     private byte[]? Damaged(RecordKind kind, ReadOnlySpan<byte> body)
     {
         var reader = new FieldReader(body);

@@ -3,7 +3,7 @@ namespace Swim.FaultSimulation;
 /// <summary>The instances of the simulated service. It does an orchestrator's work: it starts and stops them, and lists them in DNS.</summary>
 internal sealed class Fleet(FaultRun run)
 {
-    /// <summary>How long a stop waits for another instance to be ready, before it is called off.</summary>
+    /// <summary>How long a stop waits for another instance to be ready before the stop is called off, unless <see cref="Scenario.IsPatient"/> is set.</summary>
     public const double ReadinessSeconds = 0.9;
 
     private const double RolloutSeconds = 60;
@@ -22,7 +22,7 @@ internal sealed class Fleet(FaultRun run)
     /// <summary>The instances that take requests, and so can be the victim of a further fault.</summary>
     public List<VirtualProcess> Serving => Running.FindAll(one => one.IsServing && !one.Machine.IsUnplugged);
 
-    /// <summary>Whether the instances that are not stopping hold exactly each other to be active.</summary>
+    /// <summary>Whether each instance that is not stopping sees exactly the other such instances as active.</summary>
     public bool IsWhole
     {
         get
@@ -124,7 +124,7 @@ internal sealed class Fleet(FaultRun run)
     public List<VirtualProcess> RunningAt(double time) =>
         All.FindAll(one => one.StartedAt <= time && !(one.EndedAt < time) && !(one.StoppingSince < time));
 
-    /// <summary>R17.9: whether a process that is stopping may not know a new one at this time.</summary>
+    /// <summary>R17.9: whether a stopping process may not know of a new process at the given time.</summary>
     public bool MayMissNewcomer(VirtualProcess stopping, VirtualProcess newcomer, double time) =>
         stopping.StoppingSince is { } since
         && since <= time
@@ -140,12 +140,15 @@ internal sealed class Fleet(FaultRun run)
             )
         );
 
-    /// <summary>Whether a process has stopped so close to a start that it may have ended without a word to the new process.</summary>
+    /// <summary>Whether a process has stopped so close to the start of either process that it may have ended without telling the other.</summary>
     public static bool MayHaveEndedUntold(VirtualProcess stopped, VirtualProcess other) =>
         stopped.StoppingSince < Math.Max(stopped.StartedAt, other.StartedAt) + NewsSeconds
         && !(stopped.EndedAt < other.StartedAt - NewsSeconds);
 
-    /// <summary>An operator removes each process that has ended, as strict instances may need (R25.3). Returns false if one is still active.</summary>
+    /// <summary>
+    /// Removes each process that has ended, as an operator of strict instances may have to (R25.3). Returns false if such a process is still seen as
+    /// active.
+    /// </summary>
     public bool TryRemoveEnded()
     {
         var asked = Serving.FirstOrDefault()?.Machine;
@@ -237,7 +240,7 @@ internal sealed class Fleet(FaultRun run)
         {
             Running.Remove(process);
 
-            // A process that stops ends inside of a task, which would swallow the failure of a check.
+            // A stopping process ends inside of a task, which would swallow the failure of a check, so the workloads are told afterwards.
             Cluster.After(0, () => run.Notify(workload => workload.Ended(process)));
         }
     }

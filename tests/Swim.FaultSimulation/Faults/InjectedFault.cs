@@ -1,9 +1,11 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>A fault that has begun. Its kind acts on the cluster through it, and checkers read from it what has happened.</summary>
+/// <summary>
+/// A fault that has begun. The <see cref="FaultKind"/> acts on the cluster through this object, and checkers read from this object what has happened.
+/// </summary>
 internal sealed class InjectedFault(FaultRun run, Fault fault)
 {
-    // R16.8, R20.14: members that lack one protocol use the other after this time.
+    // R16.8, R20.14: the time after which members that lack UDP or TCP use the other protocol.
     private const double FallbackSeconds = 7;
 
     public FaultKind Kind => fault.Kind;
@@ -12,7 +14,7 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     public VirtualCluster Cluster => run.Cluster;
     public Fleet Fleet => run.Fleet;
 
-    /// <summary>That of its kind, unless the fault turns out to do more or less.</summary>
+    /// <summary>The harm of the fault's kind, unless the fault turns out to do more or less.</summary>
     public Harm Harm { get; set; } = fault.Kind.Harm;
 
     public double From { get; } = run.Cluster.Seconds;
@@ -23,16 +25,16 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>When the fault was over and all instances saw each other again; infinite until then.</summary>
     public double RecoveredAt { get; set; } = double.PositiveInfinity;
 
-    /// <summary>Says from which machine to which it may cut the link; null if it hits all links of its victims.</summary>
+    /// <summary>Says whether the fault may cut the link from one machine to another; null if the fault hits all links of its victims.</summary>
     public Func<VirtualMachine, VirtualMachine, bool>? IsCut { get; set; }
 
     /// <summary>Whether the seeds omit the instances on the other side of this partition.</summary>
     public bool HidesSeeds { get; set; }
 
-    /// <summary>The instances that it has hit; none if it hits all alike.</summary>
+    /// <summary>The instances that the fault has hit; empty if the fault hits all instances alike.</summary>
     public List<VirtualProcess> Victims { get; } = [];
 
-    /// <summary>Whether it hits one of two processes, or the link between them.</summary>
+    /// <summary>Whether the fault hits one of two processes, or the link between them.</summary>
     public bool Hits(VirtualProcess one, VirtualProcess other) =>
         IsCut is { } isCut
             ? one.Machine != other.Machine
@@ -40,7 +42,9 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
         : Victims is [] ? one.Machine != other.Machine
         : Victims.Exists(victim => victim.Machine == one.Machine || victim.Machine == other.Machine);
 
-    /// <summary>When it stopped to hinder two processes. A blocked protocol does that only until they have fallen back on the other protocol.</summary>
+    /// <summary>
+    /// Returns until when the fault hinders two processes. A blocked protocol hinders them only until they have fallen back on the other protocol.
+    /// </summary>
     public double HindersUntil(VirtualProcess one, VirtualProcess other) =>
         (Harm & (Harm.BrokenTcp | Harm.NoDatagrams)) != 0
         && (Harm & (Harm.Outage | Harm.LongPacketsLost)) == 0
@@ -70,7 +74,7 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     /// <summary>Keeps a condition in force until the fault's end. It is applied again whenever another fault ends or a machine is added.</summary>
     public void Keep(Action apply) => run.Conditions.Keep(apply, Until - Cluster.Seconds);
 
-    /// <summary>Keeps a condition in force for so long, but not beyond the fault's end.</summary>
+    /// <summary>Keeps a condition in force for the given seconds, but not beyond the fault's end.</summary>
     public void Keep(Action apply, double seconds) =>
         run.Conditions.Keep(apply, Math.Min(seconds, Until - Cluster.Seconds));
 

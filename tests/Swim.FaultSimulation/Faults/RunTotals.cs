@@ -1,6 +1,9 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>How often a run has met something that a checker needs. A simulation that rarely meets it passes without having checked anything.</summary>
+/// <summary>
+/// How often a run has met a situation that a checker needs, and the minimum for that count. A simulation that rarely meets the situation passes
+/// without having checked anything.
+/// </summary>
 /// <param name="What">What is counted, in the plural.</param>
 /// <param name="Count">The number in this run.</param>
 /// <param name="LeastMean">The least that the runs of a test must have on average.</param>
@@ -9,7 +12,7 @@ internal sealed record Floor(string What, int Count, double LeastMean);
 /// <summary>What the runs of one test have exercised, and their longest pause.</summary>
 internal sealed class RunTotals
 {
-    // The mean of fewer runs depends too much on their seeds.
+    // The fewest runs whose mean is judged, because the mean of fewer runs depends too much on their seeds.
     private const int LeastRuns = 5;
 
     private readonly List<Floor> _floors = [];
@@ -43,7 +46,7 @@ internal sealed class RunTotals
 
     public void RequireFloors()
     {
-        // A run whose scenario cannot meet the thing has no floor for it, and does not make the mean more reliable.
+        // A run whose scenario cannot meet the situation has no minimum for it, and does not make the mean more reliable.
         var judged = _floors
             .GroupBy(one => one.What)
             .Where(group => group.Count(one => one.LeastMean > 0) >= LeastRuns);

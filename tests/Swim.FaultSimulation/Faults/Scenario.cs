@@ -1,11 +1,11 @@
 namespace Swim.FaultSimulation;
 
 /// <summary>One fault of a scenario. It has its own random seed, so it makes the same choices when other faults are left out.</summary>
-/// <param name="Number">Its place in the whole scenario, from 1.</param>
+/// <param name="Number">The place of the fault in the whole scenario, from 1.</param>
 /// <param name="Kind">What happens.</param>
-/// <param name="At">When it begins, in seconds.</param>
-/// <param name="Seconds">How long it lasts.</param>
-/// <param name="RandomSeed">Decides whom it hits.</param>
+/// <param name="At">When the fault begins, in seconds.</param>
+/// <param name="Seconds">How long the fault lasts.</param>
+/// <param name="RandomSeed">Decides which instances the fault hits.</param>
 internal sealed record Fault(int Number, FaultKind Kind, double At, double Seconds, int RandomSeed)
 {
     public double End => At + Seconds;
@@ -29,7 +29,7 @@ internal sealed record Scenario(
     IReadOnlyList<Fault> Faults
 )
 {
-    /// <summary>By then the cluster has formed, and its first lease has been granted.</summary>
+    /// <summary>The second at which faults usually begin. By then the cluster has formed, and its first lease has been granted.</summary>
     public const double FirstFaultAt = 18;
 
     /// <summary>Whether all instances have <see cref="SwimNodeOptions.StrictGuarantees"/>. The faults of a seed are the same in both modes.</summary>
@@ -43,19 +43,22 @@ internal sealed record Scenario(
     /// <summary>Whether an instance is stopped only while another is ready, as by an orchestrator with a readiness probe.</summary>
     public bool AwaitsReadiness { get; init; }
 
-    /// <summary>Whether such a stop waits for a minute, as a rollout does for an instance that fetches much state.</summary>
+    /// <summary>Whether a stop waits up to a minute for another instance to be ready, as a rollout does for an instance that fetches much state.</summary>
     public bool IsPatient { get; init; }
 
-    /// <summary>Whether it has only starts, stops, scaling and deployments, and at most one of the <see cref="Disturbances"/>.</summary>
+    /// <summary>Whether the scenario has only starts, stops, scaling and deployments, and at most one of the <see cref="Disturbances"/>.</summary>
     public bool IsOrdinaryDay { get; init; }
 
-    /// <summary>Whether it is a <see cref="RunKind.SingleFault"/>, for which the manual gives times.</summary>
+    /// <summary>Whether the scenario is a <see cref="RunKind.SingleFault"/>, for which the manual gives times.</summary>
     public bool HasTimes { get; init; }
 
     /// <summary>Whether a third of the processes lack the witness, as in a deployment that adds it. <see cref="HasWitness"/> is false then.</summary>
     public bool HasPartialWitness { get; init; }
 
-    /// <summary>A run that is to keep premises gets them afterwards, from <see cref="Premises.Keeping"/>.</summary>
+    /// <summary>
+    /// Returns the scenario of a random seed for a kind of run. For a run that must keep premises, <see cref="Premises.Keeping"/> changes the
+    /// scenario afterwards.
+    /// </summary>
     public static Scenario Of(RunKind kind, int randomSeed)
     {
         // The two kinds with overlapping faults get different schedules from one seed.
@@ -120,7 +123,7 @@ internal sealed record Scenario(
         };
     }
 
-    /// <summary>An ordinary day with one of the <see cref="Disturbances"/>, which meets a start or a stop.</summary>
+    /// <summary>An ordinary day with one of the <see cref="Disturbances"/>, which coincides with a start or a stop.</summary>
     public static Scenario OfDisturbance(int randomSeed)
     {
         var day = OfOrdinaryDay(randomSeed);
@@ -128,7 +131,7 @@ internal sealed record Scenario(
         var kind = random.Draw(Weighted(Disturbances.All));
         var seconds = random.Draw(kind.Durations);
 
-        // The faults of an ordinary day start and stop instances at these parts of their time.
+        // The faults of an ordinary day start and stop instances at these fractions of their duration.
         var met = random.Draw(day.Faults);
         var at = met.At + (met.Seconds * random.Draw([0, 0, 1 / 3.0, 0.5, 2 / 3.0, 1]));
 
@@ -167,7 +170,7 @@ internal sealed record Scenario(
         return scenario with { Faults = faults, AwaitsReadiness = true };
     }
 
-    /// <summary>The sizes lie on both sides of 31 voters and of 40 connections.</summary>
+    /// <summary>Returns a scenario with a large cluster, whose size may be below or above the limits of 31 voters and of 40 connections.</summary>
     public static Scenario OfLargeCluster(int randomSeed)
     {
         var random = new Random(~randomSeed);
@@ -308,7 +311,10 @@ internal sealed record Scenario(
         return faults;
     }
 
-    /// <summary>The next fault begins at the same moment, during this one, just after its end, or when the cluster has had time to recover.</summary>
+    /// <summary>
+    /// Draws the time until the next fault, which begins together with the last fault, during it, just after its end, or when the cluster has had
+    /// time to recover.
+    /// </summary>
     private static double DrawGap(Random random, Fault last) =>
         random.Next(last.Kind.IsBackground ? 10 : 20) switch
         {

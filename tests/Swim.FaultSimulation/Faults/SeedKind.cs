@@ -1,6 +1,6 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>What the name stands for that the instances have as their seed (R16.13).</summary>
+/// <summary>The kind of address to which the instances' seed name resolves (R16.13).</summary>
 internal enum SeedKind
 {
     AdvertisedAddresses,

@@ -91,7 +91,7 @@ internal sealed class Simulator(params Func<FaultRun, Workload>[] workloads)
         return (run, failure);
     }
 
-    /// <summary>The first letters of a message tell which check has failed. Its digits only say where and when.</summary>
+    /// <summary>Returns the first letters of a failure's message, which tell which check has failed. The digits only say where and when.</summary>
     private static string KindOf(Exception failure) =>
         string.Concat(failure.Message.Where(char.IsLetter).Take(16));
 

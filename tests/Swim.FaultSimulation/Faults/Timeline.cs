@@ -11,7 +11,7 @@ internal sealed class Timeline(VirtualCluster cluster)
     {
         Faults.Add(injected);
 
-        // The victims are known only when the fault has acted, and what it does to them belongs below it.
+        // The text is made later, because the victims are known only when the fault has acted, and the fault's line must precede its effects.
         _lines.Add((cluster.Seconds, injected.ToString, false));
     }
 
@@ -26,7 +26,7 @@ internal sealed class Timeline(VirtualCluster cluster)
 
     public bool Has(Harm harm, double from, double to) => During(harm, from, to).Any();
 
-    /// <summary>The faults with any of these harms that have hit the path between two processes in this time.</summary>
+    /// <summary>The faults with any of these harms that have hit the path between two processes in the given period.</summary>
     public IEnumerable<InjectedFault> Between(
         VirtualProcess one,
         VirtualProcess other,

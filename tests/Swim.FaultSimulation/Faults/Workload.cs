@@ -6,13 +6,16 @@ namespace Swim.FaultSimulation;
 /// </summary>
 internal abstract class Workload(FaultRun run)
 {
-    /// <summary>The mean seconds between two calls of <see cref="Work"/>. They come more often right after a change in the cluster.</summary>
+    /// <summary>The mean seconds between two calls of <see cref="Work"/>. The calls come more often right after a change in the cluster.</summary>
     public abstract double Pace { get; }
 
     /// <summary>Whether the feature works only with an encryption key.</summary>
     public virtual bool NeedsKey => false;
 
-    /// <summary>Whether the feature has got over the faults, which have all ended. The run continues until it has, up to <see cref="FaultRun.RecoveryDeadline"/>.</summary>
+    /// <summary>
+    /// Whether the feature has got over the faults, which have all ended. The run continues until the feature has recovered, up to
+    /// <see cref="FaultRun.RecoveryDeadline"/>.
+    /// </summary>
     public virtual bool HasRecovered => true;
 
     /// <summary>Those of the feature's guarantees that have premises.</summary>
@@ -21,7 +24,7 @@ internal abstract class Workload(FaultRun run)
     /// <summary>The longest time in which the feature did not work, in seconds; null if it has no such pauses.</summary>
     public virtual double? LongestPause => null;
 
-    /// <summary>What the run has exercised, which is read at its end.</summary>
+    /// <summary>How often the run has met the situations that the checker needs. The counts are read at the end of the run.</summary>
     public virtual IEnumerable<Floor> Floors => [];
 
     protected FaultRun Run => run;
@@ -42,13 +45,13 @@ internal abstract class Workload(FaultRun run)
     /// <summary>The host of a process has begun to stop.</summary>
     public virtual void Stopping(VirtualProcess process) { }
 
-    /// <summary>A process has ended, in order or not.</summary>
+    /// <summary>Is called when a process has ended, by an orderly stop or otherwise.</summary>
     public virtual void Ended(VirtualProcess process) { }
 
     /// <summary>Whether a process has a role that makes it the most interesting victim.</summary>
     public virtual bool Leads(VirtualProcess process) => false;
 
-    /// <summary>Whether a fault of this kind may not choose a process as its victim. Only a workload whose model lacks that case says so.</summary>
+    /// <summary>Whether a fault of this kind must not choose a process as its victim. Only a workload whose model lacks that case returns true.</summary>
     public virtual bool Spares(VirtualProcess process, FaultKind kind) => false;
 
     /// <summary>Uses the feature at some instances, and checks what can be checked so far.</summary>

@@ -9,10 +9,10 @@ internal sealed class IcmpErrors(VirtualCluster cluster)
     private const long Period = TimeSpan.TicksPerSecond;
     private const long MaxCredit = 6 * Period;
 
-    // Time gives each receiver credit, and each error takes one period of it.
+    // A token bucket for each receiver: the credit grows with time, and each error costs one period.
     private readonly Dictionary<VirtualMachine, (long Credit, long At)> _receivers = [];
 
-    /// <summary>Whether a firewall drops all of them.</summary>
+    /// <summary>Whether a firewall drops all of these errors.</summary>
     public bool AreDropped { get; set; }
 
     public bool TrySend(VirtualMachine to)

@@ -2,7 +2,7 @@ namespace Swim.FaultSimulation;
 
 /// <summary>
 /// A service's virtual address. As with Linux's connection tracking, each new flow goes to a random machine, which may be the sender's own
-/// or one whose process does not run. The datagrams from a member's port are one flow, which stays at its machine while that is listed.
+/// or one whose process does not run. The datagrams from a member's port are one flow, which stays at its machine while that machine is listed.
 /// </summary>
 internal sealed class VirtualBalancer(VirtualCluster cluster)
 {
@@ -10,7 +10,7 @@ internal sealed class VirtualBalancer(VirtualCluster cluster)
 
     public List<VirtualMachine> Machines { get; set; } = [];
 
-    /// <summary>The only protocol that it forwards; null for both.</summary>
+    /// <summary>The only protocol that the balancer forwards; null for both UDP and TCP.</summary>
     public PacketChannel? Only { get; set; }
 
     /// <summary>For each sender, the machine that gets the datagrams from its member's port.</summary>

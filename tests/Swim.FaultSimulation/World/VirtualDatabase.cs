@@ -11,19 +11,19 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
     public bool IsDown { get; set; }
 
-    /// <summary>Whether it refuses new connections. A process needs one when it starts, and after a statement has failed.</summary>
+    /// <summary>Whether the database refuses new connections. A process needs a new connection when it starts, and after a statement has failed.</summary>
     public bool IsOutOfConnections { get; set; }
 
-    /// <summary>The machines that cannot reach it.</summary>
+    /// <summary>The machines that cannot reach the database.</summary>
     public HashSet<VirtualMachine> Unreached { get; } = [];
 
     /// <summary>The machines whose rows have no reservations, like those of earlier releases.</summary>
     public HashSet<VirtualMachine> WithoutReservations { get; } = [];
 
-    /// <summary>The longest time of a statement, and of its reply.</summary>
+    /// <summary>The longest random delay of a statement, and of its reply.</summary>
     public double Seconds { get; set; } = 0.002;
 
-    /// <summary>The time that each of the two takes besides that.</summary>
+    /// <summary>The fixed delay that a statement and its reply each have in addition to <see cref="Seconds"/>.</summary>
     public double LeastSeconds { get; set; }
 
     public double TimeoutSeconds { get; set; } = 3;

@@ -18,7 +18,7 @@ internal sealed class VirtualLink(VirtualCluster cluster, VirtualMachine machine
     private long _busyUntil;
     private long _busyWithDatagramsUntil;
 
-    /// <summary>Takes the link for these bytes of a TCP connection, and returns the ticks until they have passed.</summary>
+    /// <summary>Occupies the link with these bytes of a TCP connection, and returns the ticks until the bytes have passed.</summary>
     public long Carry(int bytes)
     {
         if (machine.BitsPerSecond is null)

@@ -1,6 +1,9 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>What outlasts a process: its address, its disk and its clock. And what a test does to the member there, or asks it.</summary>
+/// <summary>
+/// A simulated machine, with what outlasts a process: the address, the disk and the clock. A test also controls and queries the machine's member
+/// through this class.
+/// </summary>
 internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwimKeyProvider
 {
     public const double UsualDiskSeconds = 0.01;
@@ -24,7 +27,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         set => field = Readdressed(value);
     }
 
-    /// <summary>Whether it also gets the datagrams for the address that its member advertises.</summary>
+    /// <summary>Whether the machine also gets the datagrams for the address that its member advertises.</summary>
     public bool OwnsAdvertised
     {
         get;
@@ -40,15 +43,15 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     public IPEndPoint SecondEndPoint =>
         new(new IPAddress([172, 29, .. EndPoint.Address.GetAddressBytes()[^2..]]), EndPoint.Port);
 
-    /// <summary>What its member chooses from; null if that is bound to <see cref="EndPoint"/>.</summary>
+    /// <summary>The addresses from which the member chooses its own; null if the member is bound to <see cref="EndPoint"/>.</summary>
     public OwnAddress[]? Addresses { get; set; }
 
     public bool HasRoute { get; set; } = true;
 
-    /// <summary>Whether it is off the network without noticing that. Another machine may have its address meanwhile.</summary>
+    /// <summary>Whether the machine is off the network without noticing that. Another machine may have its address meanwhile.</summary>
     public bool IsUnplugged { get; set; }
 
-    /// <summary>Whether it answers nothing that comes to a closed port, as Windows' firewall does by default.</summary>
+    /// <summary>Whether the machine answers nothing that comes to a closed port, as Windows' firewall does by default.</summary>
     public bool HidesClosedPorts { get; set; }
 
     public IcmpErrors Icmp { get; } = new(cluster);
@@ -62,7 +65,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>Whether its firewall passes the datagrams of members, and rejects the check of its port, which comes from another socket.</summary>
     public bool RejectsNewFlows { get; set; }
 
-    /// <summary>Whether that firewall is on the machine itself, so that its own datagrams fail at once.</summary>
+    /// <summary>Whether the rejecting firewall is on the machine itself, so that the machine's own datagrams fail at once.</summary>
     public bool HasOwnFirewall { get; set; }
 
     /// <summary>Whether a firewall silently drops each datagram from and to this machine.</summary>
@@ -114,7 +117,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     private VirtualLink Outgoing => field ??= new(cluster, this);
     private VirtualLink Incoming => field ??= new(cluster, this);
 
-    /// <summary>Whether no tunnel drops an IP packet of this length that the machine sends.</summary>
+    /// <summary>Whether an IP packet of this length from this machine passes every tunnel on its way.</summary>
     public bool Fits(int packetBytes) => !(packetBytes > (MaxSentBytes ?? cluster.MaxPacketBytes));
 
     public bool HasSlowLinkTo(VirtualMachine other) => (BitsPerSecond ?? other.BitsPerSecond) is not null;
@@ -126,7 +129,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         && cluster.Network.HasStreams
         && cluster.Network.Connects(Number, other.Number);
 
-    /// <summary>Takes the links of both machines for these bytes of a TCP connection, and returns the ticks until they have passed.</summary>
+    /// <summary>Occupies the links of both machines with these bytes of a TCP connection, and returns the ticks until the bytes have passed.</summary>
     public long Transmit(VirtualMachine to, int bytes) =>
         Math.Max(Outgoing.Carry(bytes), to.Incoming.Carry(bytes));
 
@@ -140,7 +143,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
             ? Math.Max(sent, received)
             : null;
 
-    /// <summary>TCP from and to this machine is refused for so long, as by a sidecar that has not started yet.</summary>
+    /// <summary>Refuses TCP from and to this machine for the given seconds, as a sidecar does that has not started yet.</summary>
     public void RejectTcpFor(double seconds)
     {
         RejectsTcp = true;
@@ -198,7 +201,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         Do(Member.Stop);
     }
 
-    /// <summary>A request of the user: at once, or when a pause is over.</summary>
+    /// <summary>Makes a request to the member as its user: at once, or when a pause of the process is over.</summary>
     public void Do(Action request) => Process.Call(now => Member.Request(now, request));
 
     public void Publish(string name) => Do(() => Member.Writes.Publish(name, default));
@@ -220,7 +223,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         return key;
     }
 
-    /// <summary>The answers as they come, and null at the end.</summary>
+    /// <summary>Asks a query, and returns a list that gets the answers as they come, and null at the end.</summary>
     public List<QueryAnswer?> Ask(
         string name,
         double seconds = 5,

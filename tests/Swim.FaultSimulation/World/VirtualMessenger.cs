@@ -13,13 +13,13 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
     public int Dials { get; private set; }
     public long BytesSent { get; set; }
 
-    /// <summary>Sees each frame that it sends.</summary>
+    /// <summary>Is called with each frame that the messenger sends.</summary>
     public Action<byte[]>? Tap { get; set; }
 
     /// <summary>Stands between the messenger and its sockets.</summary>
     public ISocketObserver? Observer { get; set; }
 
-    /// <summary>The messenger, for reading.</summary>
+    /// <summary>The messenger, for inspecting its state.</summary>
     public Messenger Logic
     {
         get
@@ -131,7 +131,7 @@ internal sealed class VirtualSubscription
         }
     } = true;
 
-    /// <summary>What it has read: the first byte of each message, and each mark by its kind, as in "1 2 Gap(3) 6 Farewell".</summary>
+    /// <summary>Describes what the reader has read: the first byte of each message, and each mark by its kind, as in "1 2 Gap(3) 6 Farewell".</summary>
     public string Story =>
         string.Join(
             ' ',

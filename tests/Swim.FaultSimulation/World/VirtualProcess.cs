@@ -1,6 +1,8 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>Stands for the sockets side of a node: calls one member, carries out its effects, and keeps what it tells.</summary>
+/// <summary>
+/// A simulated process, in place of a node's sockets and loop. It calls one member, carries out the member's effects, and keeps the member's events.
+/// </summary>
 internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 {
     private readonly VirtualCluster _cluster;
@@ -94,10 +96,10 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     public VirtualScheduler Scheduler { get; }
 
-    /// <summary>The messenger and the extensions, with the drivers that ship.</summary>
+    /// <summary>The context of the messenger and the extensions, which use the same drivers as in production.</summary>
     public MemberContext Context { get; }
 
-    /// <summary>Reading it counts as the first use of messages.</summary>
+    /// <summary>The messenger of the process. Reading this property counts as the first use of messages.</summary>
     public VirtualMessenger Messages
     {
         get
@@ -176,7 +178,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         }
     }
 
-    /// <summary>Ends as a host does: the extensions finish, the member leaves, its last requests take so long, and it says farewell.</summary>
+    /// <summary>
+    /// Stops as a host does: the extensions finish, the member leaves, the last requests take the given seconds, and the member says farewell.
+    /// </summary>
     public void Stop(double finishSeconds = 0)
     {
         // The stop of a host runs on the thread pool.
@@ -277,7 +281,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
             return;
         }
 
-        // What is read is that of the beginning; what is written is there at the end.
+        // A read sees the data at the beginning of the operation, and a write takes effect at the end.
         var read = errand.OutlastsStop && errand is not ReadKeys ? null : Run(errand);
         var seconds = errand switch
         {
@@ -320,7 +324,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     private Task CloseAsync(CancellationToken limit)
     {
-        // A node ends its loop, so a handover that is cut short says so.
+        // The member is stopped as when a node ends its loop, so that an unfinished handover reports that it was cut short.
         HasEndedInOrder = IsRunning;
         Call(now => Member.Request(now, Member.Stop));
         Kill();
@@ -357,7 +361,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         }
     }
 
-    /// <summary>After a pause the packets that waited come before the timers, as in the loop of a node.</summary>
+    /// <summary>Runs a tick of the member. After a pause, the waiting packets come before the timers, as in the loop of a node.</summary>
     private void Ring(long dueAt)
     {
         if (IsPaused)

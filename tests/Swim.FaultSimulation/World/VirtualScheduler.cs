@@ -42,7 +42,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    /// <summary>While true, no thread can start. An own thread that has ended for lack of work does not run until then.</summary>
+    /// <summary>While true, no thread can start. A thread of the member that has ended for lack of work cannot run again meanwhile.</summary>
     public bool LacksThreads
     {
         get;
@@ -135,7 +135,10 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    /// <summary>It has a thread while it has a timer, and for two seconds after its last work. The real queues are better off, because they share their threads.</summary>
+    /// <summary>
+    /// A serial queue, which has a thread while it has a timer, and for two seconds after its last work. The real queues lack a thread less often,
+    /// because they share their threads.
+    /// </summary>
     private sealed class VirtualQueue(VirtualScheduler scheduler, VirtualCluster cluster) : ISerialQueue
     {
         private const long IdleTicks = 2 * TimeSpan.TicksPerSecond;
@@ -176,7 +179,7 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
     {
         private int _changes;
 
-        /// <summary>Is told how long the timer has to wait.</summary>
+        /// <summary>Is called with the time that the timer has to wait.</summary>
         public Action<TimeSpan>? Armed { get; init; }
 
         public bool Change(TimeSpan dueTime, TimeSpan period)

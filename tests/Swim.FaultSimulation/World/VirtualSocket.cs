@@ -1,6 +1,6 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>Sees the frames of a messenger, and what it is like before and after each.</summary>
+/// <summary>Sees the frames of a messenger, and can inspect the messenger before and after each frame.</summary>
 internal interface ISocketObserver
 {
     /// <summary>Returns the frame that <paramref name="take"/> gets from the messenger, which is empty if there is none.</summary>
@@ -19,7 +19,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
     private const int BufferBytes = 256 << 10;
     private const double RetrySeconds = 0.2;
 
-    // Linux gives up on the last bytes of a closed socket after about this time.
+    // How long a closed socket tries to send its last bytes. Linux gives up after about this time.
     private const double LingerSeconds = 100;
 
     // An empty array stands for the end of the stream.
@@ -173,7 +173,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         }
     }
 
-    /// <summary>Carries all that waits in one flight, so that the delay of the network does not limit the rate.</summary>
+    /// <summary>Delivers all waiting bytes together, so that the delay of the network does not limit the rate.</summary>
     private void CarryNext()
     {
         _isCarrying = Other is not null && _underWay.Count > 0;
@@ -207,7 +207,10 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         }
     }
 
-    /// <summary>On a slow link the connection takes turns with others, until these bytes of a flight have passed.</summary>
+    /// <summary>
+    /// Transmits bytes that are delivered together. On a slow link, the connection takes turns with other connections until all these bytes have
+    /// passed.
+    /// </summary>
     private void Transmit(VirtualMachine to, int bytes, long delay, int count)
     {
         if (bytes == 0 || !owner.Machine.HasSlowLinkTo(to))

@@ -6,7 +6,7 @@ namespace Swim.FaultSimulation;
 /// </summary>
 internal sealed class VirtualStream
 {
-    // What the systems at both ends hold, beside the queue of the member.
+    // The bytes that the operating systems at both ends buffer, in addition to the queue of the member.
     private const int BufferBytes = 256 << 10;
     private const double RetrySeconds = 0.2;
 
@@ -56,7 +56,7 @@ internal sealed class VirtualStream
     /// <summary>Returns false if the queue has no room for the frame.</summary>
     /// <param name="to">The member that the frame is for.</param>
     /// <param name="bytes">The frame.</param>
-    /// <param name="delay">The ticks that it takes where nothing holds it back.</param>
+    /// <param name="delay">The ticks that the frame takes if nothing holds it back.</param>
     public bool TrySend(NodeIdentity to, byte[] bytes, long delay)
     {
         if (UnreadBytes + bytes.Length > Limits.MaxQueuedBytes + BufferBytes)
@@ -97,7 +97,7 @@ internal sealed class VirtualStream
 
     private void CarryNext()
     {
-        // The system still sends what it has taken from a process that has ended.
+        // The operating system still sends the bytes that it has accepted from a process that has ended.
         if (!_sender.IsRunning)
         {
             DropUnwritten();
@@ -137,7 +137,10 @@ internal sealed class VirtualStream
         CarryNext();
     }
 
-    /// <summary>A sender notices nothing while its system takes the frames. The receiver then closes the connection as idle.</summary>
+    /// <summary>
+    /// Whether the write timeout or the idle timeout has passed. While its operating system accepts the frames, a sender notices nothing, and only
+    /// the idle timeout applies.
+    /// </summary>
     private bool HasTimedOut()
     {
         if (_passedBytes > 0 || UnreadBytes > BufferBytes)
@@ -164,7 +167,7 @@ internal sealed class VirtualStream
         _waiting.Clear();
     }
 
-    /// <summary>Takes out the frames that are still in the queue of the member.</summary>
+    /// <summary>Removes and returns the frames that are still in the queue of the member.</summary>
     private List<Frame> DropUnwritten()
     {
         var room = BufferBytes;

@@ -12,7 +12,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     private readonly List<PortCheck> _checks = [];
     private int _newFlows;
 
-    /// <summary>What it has sent, with the headers of one packet for each datagram and each frame.</summary>
+    /// <summary>The bytes that the process has sent, with the headers of one packet for each datagram and each frame.</summary>
     public long BytesSent { get; private set; }
 
     private VirtualMachine Machine => process.Machine;
@@ -34,7 +34,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         {
             Carry(Machine, receiver, Deliver, bytes.Length);
 
-            // A check asks again just before each datagram. The two take the same path, so they keep their order.
+            // A check of the port asks again just before each datagram. The check and the datagram take the same path, so they keep their order.
             void Deliver()
             {
                 checks.ForEach(check => Answer(check, port, receiver));
@@ -91,7 +91,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         }
     }
 
-    /// <summary>Tells the member after so long that a frame was not written.</summary>
+    /// <summary>Tells the member after the given seconds that a frame was not written.</summary>
     public void Fail(NodeIdentity to, double seconds) =>
         cluster.After(seconds, () => process.Call(now => Member.StreamFailed(now, to)));
 
@@ -240,7 +240,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     private bool RejectsUdp(VirtualMachine other) =>
         Machine.RejectsUdp || other.RejectsUdp || other.ForwardsOnlyTcp;
 
-    /// <summary>Whether a frame for that machine gets neither through nor a refusal.</summary>
+    /// <summary>Whether a frame for that machine neither arrives nor is refused.</summary>
     private bool IsSilent(VirtualMachine other, bool isOpening) =>
         Machine.IsUnplugged
         || other.IsUnplugged

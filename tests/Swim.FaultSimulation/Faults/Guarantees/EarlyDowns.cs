@@ -1,12 +1,13 @@
 namespace Swim.FaultSimulation;
 
 /// <summary>
-/// R14.12, R16.10: judges each member that <see cref="SwimNodeOptions.FastCrashDetection"/> declares Down before its suspicion is over. An end has
-/// two signs, which are a closed port and a refused stream. If that member is running, both must have been forged on its path during the probe.
+/// R14.12, R16.10: judges each member that <see cref="SwimNodeOptions.FastCrashDetection"/> declares Down before its suspicion is over. A crash has
+/// two signs, which are a closed port and a refused stream. If that member is running, a fault must have forged both signs on its path during the
+/// probe.
 /// </summary>
 internal sealed class EarlyDowns(FaultRun run)
 {
-    // A check waits this long for its signs, so a verdict can belong to a probe before the latest one.
+    // How long the check of a port waits for the signs of a crash. A verdict can therefore belong to a probe before the latest probe.
     private const double CheckSeconds = 3;
 
     /// <summary>How many members were declared Down early after their process had ended.</summary>
@@ -50,7 +51,7 @@ internal sealed class EarlyDowns(FaultRun run)
         && LooksClosed(prober, target, probe.BeganAt)
         && !LooksRefused(prober, target, probe.BeganAt);
 
-    /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
+    /// <summary>Checks that an early Down was justified. A failure is thrown later, because the member catches what its callbacks throw.</summary>
     private void Judge(VirtualProcess prober, NodeIdentity identity, List<FailedProbe> probes)
     {
         if (FindRunning(identity) is not { } target)
@@ -78,7 +79,10 @@ internal sealed class EarlyDowns(FaultRun run)
     private bool LooksRefused(VirtualProcess prober, VirtualProcess target, double since) =>
         IsHit(prober, target, since, Harm.ForgedEnd | Harm.BrokenTcp);
 
-    /// <summary>A sign is forged only while its fault is in force, and not while the cluster recovers.</summary>
+    /// <summary>
+    /// Whether a fault with this harm has hit the path to the target. A sign is forged only while its fault is in force, and not while the cluster
+    /// recovers.
+    /// </summary>
     private bool IsHit(VirtualProcess prober, VirtualProcess target, double since, Harm harm) =>
         run
             .Timeline.During(harm, since, Now)

@@ -27,7 +27,7 @@ internal sealed record FixedSeeds(int Count, FaultKind FirstKind)
     public static readonly FixedSeeds KeyRings = new(25, LinkFaults.Partition);
     public static readonly FixedSeeds AllFeatures = new(2, MachineFaults.StarvedPool);
 
-    // The seeds in between have an ordinary day.
+    // The first random seeds whose run has a single fault, one for each of the <see cref="Kinds"/>. The seeds in between have only starts and stops.
     private static readonly List<int> SeedsInTurn =
     [
         .. Enumerable
@@ -45,7 +45,10 @@ internal sealed record FixedSeeds(int Count, FaultKind FirstKind)
     public static IEnumerable<FixedSeeds> All =>
         typeof(FixedSeeds).GetFields().Select(one => (FixedSeeds)one.GetValue(null)!);
 
-    /// <summary>Once each kind has had its turn, a seed has the same scenario for every feature.</summary>
+    /// <summary>
+    /// Returns the scenario of a random seed. The first seeds with a single fault go through the kinds in turn. Later seeds have the same faults for
+    /// every feature.
+    /// </summary>
     public Scenario ScenarioOf(RunKind kind, int randomSeed)
     {
         var scenario = Scenario.Of(kind, randomSeed) with

@@ -2,9 +2,12 @@ using static Swim.FaultSimulation.Premise;
 
 namespace Swim.FaultSimulation;
 
-/// <summary>A row of the table in <c>docs/guarantees.md</c> whose checker needs the schedule to keep premises.</summary>
+/// <summary>
+/// A row of the table in <c>docs/guarantees.md</c> whose checker needs the schedule of faults to keep premises, which are the conditions under which
+/// the guarantee holds.
+/// </summary>
 /// <param name="Sentence">The words of that row.</param>
-/// <param name="Needs">Its premises with the default options.</param>
+/// <param name="Needs">The premises of the guarantee with the default options.</param>
 internal sealed record Guarantee(string Sentence, Premise Needs)
 {
     private const Premise NoSecondLease = ShortPartitions | TrueEnds | NoStartApart | DurableWitness;
@@ -50,7 +53,7 @@ internal sealed record Guarantee(string Sentence, Premise Needs)
     /// <summary>The premises for which a witness can stand in, as long as premise 6 holds.</summary>
     public Premise WitnessDrops { get; init; }
 
-    /// <summary>For a checker that judges this premise more exactly than a schedule can.</summary>
+    /// <summary>Returns this guarantee without a premise, for a checker that judges that premise more exactly than a schedule can.</summary>
     public Guarantee Without(Premise premise) => this with { Needs = Needs & ~premise };
 
     /// <summary>The sets of premises of which any one is enough for the instances of a scenario.</summary>

@@ -1,6 +1,9 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>The six premises of <c>docs/guarantees.md</c>. Two of them have two parts, because some guarantees need only one part.</summary>
+/// <summary>
+/// The six premises of <c>docs/guarantees.md</c>, which are the conditions under which guarantees hold. Two premises have two parts, because some
+/// guarantees need only one part.
+/// </summary>
 [Flags]
 internal enum Premise
 {

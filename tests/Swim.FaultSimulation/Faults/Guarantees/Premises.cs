@@ -10,13 +10,13 @@ internal static class Premises
 {
     private const Premise OfCuts = ShortPartitions | TrueEnds | NoStartApart | NoStopApart;
 
-    // A start or a stop is over after this time, and so is the merge after a partition.
+    // The seconds after which a start, a stop, or the merge after a partition is over.
     private const double Margin = 15;
 
-    // The time of a partition includes its merge, and counts from the start of a job that is less than ten seconds old.
+    // The longest partition that keeps premise 1. A partition's time includes its merge, and counts from the start of a job that is less than ten seconds old.
     private const double LongestPartition = FaultRun.PartitionSeconds - 30;
 
-    // The manual says that a silence of this length cancels no run, so no lease ends in such a pause.
+    // The longest pause that keeps premise 5. The manual says that a silence of this length cancels no run, so no lease ends in such a pause.
     private const double LongestPause = 8;
 
     public static Premise BrokenBy(Scenario scenario)
@@ -33,7 +33,10 @@ internal static class Premises
             );
     }
 
-    /// <summary>Each fault that would break one of these premises is shortened or delayed, and left out if that does not help.</summary>
+    /// <summary>
+    /// Returns a scenario that keeps these premises. Each fault that would break a premise is shortened or delayed, and is left out if that does not
+    /// help.
+    /// </summary>
     public static Scenario Keeping(this Scenario scenario, Premise premises)
     {
         var kept = scenario with { Faults = [] };
@@ -58,7 +61,7 @@ internal static class Premises
         return kept;
     }
 
-    /// <summary>Lost and late packets cut no instance off. A failing name server cuts off each instance that starts.</summary>
+    /// <summary>Whether a fault cuts an instance off. Lost and late packets do not. A failing name server cuts off each instance that starts.</summary>
     private static bool IsCut(Fault fault) =>
         fault.Kind == MachineFaults.NoNames
         || (
@@ -68,7 +71,10 @@ internal static class Premises
             && fault.Kind != Disturbances.Stall
         );
 
-    /// <summary>UDP stays blocked for good, so a fault of TCP that ends later leaves no path, and a firewall may then reject both.</summary>
+    /// <summary>
+    /// Returns the premises that one fault breaks. UDP stays blocked for good, so a later fault of TCP leaves no path, and a firewall may then reject
+    /// both protocols.
+    /// </summary>
     private static Premise BrokenByOne(Fault fault, IReadOnlyList<Fault> all) =>
         If(fault.Has(Harm.ForgedEnd), TrueEnds)
         | If(fault.Has(Harm.WrongClock), ClocksAgree)
@@ -102,7 +108,9 @@ internal static class Premises
         bool IsNear(double from) => from < cut.End + Margin && cut.At < other.End + Margin;
     }
 
-    /// <summary>Cuts with a short break between them count as one, because the sides may not meet in that break.</summary>
+    /// <summary>
+    /// Returns the length of the longest cut. Cuts with a short break between them count as one cut, because the sides may not meet in that break.
+    /// </summary>
     private static double LongestStretch(List<Fault> cuts)
     {
         var (longest, begin, end) = (0.0, 0.0, double.NegativeInfinity);

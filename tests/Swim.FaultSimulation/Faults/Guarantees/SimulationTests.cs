@@ -8,7 +8,7 @@ public abstract class SimulationTests
     private readonly Simulator _simulator;
     private readonly FixedSeeds _seeds;
 
-    /// <param name="simulator">It has the feature's workload.</param>
+    /// <param name="simulator">The simulator with the feature's workload.</param>
     /// <param name="seeds">The random seeds that each test plays.</param>
     internal SimulationTests(Simulator simulator, FixedSeeds seeds) =>
         (_simulator, _seeds) = (simulator, seeds);

@@ -80,6 +80,6 @@ internal static class DatabaseFaults
 
     private static void Exhaust(InjectedFault fault) => fault.Keep(() => Of(fault).IsOutOfConnections = true);
 
-    /// <summary>The backup is made when the fault begins, and restored when it ends.</summary>
+    /// <summary>Makes a backup when the fault begins, and restores the backup when the fault ends.</summary>
     private static void Restore(InjectedFault fault) => fault.AtEnd(Of(fault).BackUp());
 }

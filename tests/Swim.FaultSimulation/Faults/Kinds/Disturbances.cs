@@ -1,9 +1,9 @@
 namespace Swim.FaultSimulation;
 
-/// <summary>Hiccups, and networks that pass only a part of the traffic. They may cost time, and must not cost data.</summary>
+/// <summary>Short stalls, and networks that pass only a part of the traffic. These faults may cost time, and must not cost data.</summary>
 internal static class Disturbances
 {
-    /// <summary>The longest IP packet that the tunnel passes.</summary>
+    /// <summary>The longest IP packet that a simulated tunnel passes.</summary>
     public const int TunnelBytes = 1400;
 
     public static readonly FaultKind SlowLink = new("slow link", Harm.SlowLink, [25, 45, 90], LimitBandwidth);
@@ -44,7 +44,7 @@ internal static class Disturbances
         ForwardedTcp,
     ];
 
-    /// <summary>A kind that lasts until the end of the run.</summary>
+    /// <summary>Creates a kind of fault that blocks UDP until the end of the run.</summary>
     private static FaultKind OfUdp(string name, Action<VirtualMachine> block)
     {
         return new(name, Harm.NoDatagrams | Harm.HiddenEnd, Durations.Moment, Begin, Weight: 1);
@@ -81,7 +81,7 @@ internal static class Disturbances
         );
     }
 
-    /// <summary>Half of the time it hits an instance that is starting or stopping, if there is one.</summary>
+    /// <summary>Stalls one instance. Half of the time that is an instance that is starting or stopping, if there is one.</summary>
     private static void StallOne(InjectedFault fault)
     {
         var running = fault.Fleet.Running.FindAll(one => one.IsRunning && !one.IsPaused);

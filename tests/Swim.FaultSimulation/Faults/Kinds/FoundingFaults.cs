@@ -43,7 +43,10 @@ internal static class FoundingFaults
         LinkFaults.Cut(fault, (from, to) => side.Contains(from) != side.Contains(to));
     }
 
-    /// <summary>In a third of these faults the name server drops the old machines, as it does with pods that are not ready.</summary>
+    /// <summary>
+    /// Starts new instances that are cut off from the old machines. In a third of these faults the name server drops the old machines, as it does
+    /// with pods that are not ready.
+    /// </summary>
     private static void AddPool(InjectedFault fault)
     {
         var old = fault.Cluster.Machines.ToList();
@@ -79,7 +82,9 @@ internal static class FoundingFaults
         }
     }
 
-    /// <summary>In the end an operator removes the replaced processes at the instance that is cut off, because they have really ended.</summary>
+    /// <summary>
+    /// Deploys while one instance is cut off. In the end an operator removes the replaced processes at that instance, because they have really ended.
+    /// </summary>
     private static void DeployWithout(InjectedFault fault)
     {
         var missed = fault.Hit();

@@ -42,7 +42,7 @@ internal static class LifecycleFaults
         NeedsTwo = true,
     };
 
-    /// <summary>All that happens on a day without a crash or a network fault.</summary>
+    /// <summary>The kinds that happen on an ordinary day, which has no crash and no network fault.</summary>
     public static IEnumerable<FaultKind> Ordinary =>
         [
             .. ProcessFaults.All.Where(kind => kind.Harm == Harm.Replacement),
@@ -54,7 +54,7 @@ internal static class LifecycleFaults
 
     private static void GrowAndShrink(InjectedFault fault)
     {
-        // A leaving member asks 16 others first, so the sizes lie on both sides of that.
+        // A leaving member asks 16 others first, so the cluster grows to sizes below and above 16.
         for (var count = fault.Random.Draw([8, 12, 24]) - fault.Fleet.Serving.Count; count > 0; count--)
         {
             fault.Cluster.After(

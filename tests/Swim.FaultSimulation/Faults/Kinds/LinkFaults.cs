@@ -71,7 +71,7 @@ internal static class LinkFaults
         Cut(fault, (from, to) => ends.Contains(from) && ends.Contains(to));
     }
 
-    /// <summary>In a third of the partitions, some of the machines that are added meanwhile join the victims' side.</summary>
+    /// <summary>Chooses the victims' side of a partition. In a third of the partitions, some of the machines that are added meanwhile join that side.</summary>
     private static Func<VirtualMachine, bool> DrawSide(InjectedFault fault)
     {
         var side = fault.HitSide();

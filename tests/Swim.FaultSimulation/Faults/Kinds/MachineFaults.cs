@@ -50,7 +50,7 @@ internal static class MachineFaults
         FailNames
     );
 
-    /// <summary>Only <see cref="Scenario.WithClockFarAhead"/> has it.</summary>
+    /// <summary>A clock that is 300 days ahead. Only <see cref="Scenario.WithClockFarAhead"/> uses this kind.</summary>
     public static readonly FaultKind ClockFarAhead = new(
         "clock that is 300 days ahead",
         Harm.WrongClock | Harm.WrongDay,
@@ -117,7 +117,7 @@ internal static class MachineFaults
         fault.AtEnd(() => machine.ClockError -= error);
     }
 
-    /// <summary>It harms only an instance that has not joined yet, which cannot find the others meanwhile.</summary>
+    /// <summary>Makes the name server fail. That harms only an instance that has not joined yet, which cannot find the others meanwhile.</summary>
     private static void FailNames(InjectedFault fault)
     {
         var seconds = fault.Random.Next(6);

@@ -55,8 +55,8 @@ internal static class ProcessFaults
     );
 
     /// <summary>
-    /// No schedule has this. It follows by itself when a member that was cut off has kept its verdict on a lost instance to itself, so
-    /// that a newcomer lists that instance as up, and must find it silent once more.
+    /// A newcomer lists a lost instance as up, and must find that instance silent once more. No schedule has this kind. It happens by itself when a
+    /// member that was cut off has declared the lost instance Down without telling the others.
     /// </summary>
     public static readonly FaultKind Rediscovered = new(
         "a newcomer lists an instance that is long gone",
@@ -87,7 +87,9 @@ internal static class ProcessFaults
         fault.AtEnd(() => fault.Fleet.Add());
     }
 
-    /// <summary>The new process needs the old one's port, so it starts only when that has ended.</summary>
+    /// <summary>
+    /// Restarts an instance on its machine. The new process needs the port of the old process, so it starts only when the old process has ended.
+    /// </summary>
     private static void RestartOne(InjectedFault fault)
     {
         var old = fault.Hit();
@@ -151,7 +153,9 @@ internal static class ProcessFaults
         }
     }
 
-    /// <summary>The machine stays up. The next process starts there, with or without the files of the last one, or on a new machine.</summary>
+    /// <summary>
+    /// Crashes a process, while its machine stays up. The next process starts on that machine, with or without the old files, or on a new machine.
+    /// </summary>
     private static void CrashOne(InjectedFault fault)
     {
         var machine = fault.Hit().Machine;
@@ -170,7 +174,7 @@ internal static class ProcessFaults
         );
     }
 
-    /// <summary>The replacement sometimes gets the address of the lost machine.</summary>
+    /// <summary>Takes a machine away without a sign. The replacement sometimes gets the address of the lost machine.</summary>
     private static void LoseMachine(InjectedFault fault)
     {
         var machine = fault.Hit().Machine;

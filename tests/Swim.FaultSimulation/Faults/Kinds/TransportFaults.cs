@@ -97,7 +97,7 @@ internal static class TransportFaults
         fault.Keep(() => machine.RejectsTcp = true);
     }
 
-    /// <summary>Membership continues without any channel, as it does for members of release 698.</summary>
+    /// <summary>Breaks the channels for messages, without the fallback to datagrams. Membership continues, as it does for members of release 698.</summary>
     private static void BreakChannels(InjectedFault fault)
     {
         KillSidecar(fault);
@@ -124,7 +124,7 @@ internal static class TransportFaults
     }
 
     /// <summary>
-    /// A running instance is cut off, and soon afterwards another machine has its address. That one runs nothing, or a member of another
+    /// A running instance is cut off, and soon afterwards another machine has its address. That machine runs nothing, or a member of another
     /// cluster. The instance still reaches the database, and gets its address back in the end.
     /// </summary>
     private static void ReuseAddress(InjectedFault fault)
