@@ -71,7 +71,7 @@ public sealed class PageFuzzTests : IAsyncLifetime
             {
                 _replier.Reply = Damage.OfAny(round % 2 == 0 ? valid : troubled, random);
 
-                // New pages have no recent result.
+                // A new MemberPages has no recent result to reuse.
                 var pages = new MemberPages(Node, Node);
                 var list = await pages.ListAsync(isBrief: false, Deadline.Token);
                 var page = await pages.ReadAsync(Relayed, new(), mayControl: false, Deadline.Token);

@@ -15,11 +15,11 @@ namespace Swim.Features.Tests;
 /// <summary>A parser accepts or refuses any bytes without an exception, and allocates in proportion to their number.</summary>
 public sealed class ParserFuzzTests
 {
-    // An exception with its stack trace takes some kilobytes, and a decompressor its buffers.
+    // The allocation that any input may cause. An exception with its stack trace takes some kilobytes, and a decompressor needs its buffers.
     private const int FixedBytes = 128 << 10;
     private const int BytesPerByte = 200;
 
-    // Each parser with its valid inputs. It returns null for a refusal, and passes on what it has read, as its feature would.
+    // Each parser with its valid inputs. A parser returns null for a refusal, and passes on what it has read, as its feature would.
     private static readonly Table OfFeatures = new()
     {
         ["exchange"] = (

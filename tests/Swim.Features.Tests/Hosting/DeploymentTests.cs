@@ -77,7 +77,7 @@ public sealed class DeploymentTests
         );
     }
 
-    /// <summary>Otherwise the scheduler counts the old pods of a rolling update, and usually leaves two of three new ones on one node.</summary>
+    /// <summary>Without that, the scheduler counts the old pods of a rolling update, and usually leaves two of three new pods on one node.</summary>
     [Fact]
     public void Each_deployment_spreads_the_pods_of_one_release_over_the_nodes()
     {

@@ -121,7 +121,7 @@ public sealed class FailedPartTests
         using var host = await StartAsync();
         await using var ownership = ClusterOwnership.Start(host.Cluster);
 
-        // The next event fails without it.
+        // Handling the next event fails without this field.
         Private.Write(ownership, "_choice", null!);
         using var other = await TestHost.StartMemberAsync(host.Cluster);
 
@@ -134,7 +134,7 @@ public sealed class FailedPartTests
         using var host = await StartAsync();
         using var directory = new ServiceDirectory(host.Cluster, new TestLog());
 
-        // The next event fails without it.
+        // Handling the next event fails without this field.
         Private.Write(directory, "_follower", null!);
         using var other = await TestHost.StartMemberAsync(host.Cluster);
 
@@ -220,7 +220,10 @@ public sealed class FailedPartTests
 
     private sealed class Idle(IExtensionEffects effects) : Extension(effects);
 
-    /// <summary>An ordinary exception of a check is only a result, but this one makes the code that reports it fail.</summary>
+    /// <summary>
+    /// An exception whose message cannot be read. An ordinary exception of a check is only a result, but this exception makes the reporting code
+    /// fail.
+    /// </summary>
     private sealed class UnreadableException : Exception
     {
         public override string Message => throw new NotSupportedException();

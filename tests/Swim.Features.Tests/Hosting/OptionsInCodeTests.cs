@@ -8,7 +8,7 @@ public sealed partial class OptionsInCodeTests
     [Fact]
     public void Each_option_of_several_words_is_a_setting_or_is_said_to_be_set_in_code()
     {
-        // These have a setting of another name, which the warning suggests.
+        // These options have a setting of another name, which the warning suggests.
         string[] renamed = ["AdvertiseEndPoint", "AdvertiseWithin", "BindEndPoint", "MembersPath"];
         var ofPackages =
             from folder in (string[])["Swim.Host", "extensions"]

@@ -22,7 +22,7 @@ public sealed class PlatformCheckTests
         host.Builder.Environment.EnvironmentName = difference == "Development" ? difference : "Production";
         var swim = host.Builder.Services.AddSwim(options =>
         {
-            // It listens on loopback and has no seeds, so that it opens no port to the network and sends nothing.
+            // The member listens on loopback and has no seeds, so that it opens no port to the network and sends nothing.
             options.Bind = "127.0.0.1:0";
             options.Advertise = difference == "loopback" ? null : "192.0.2.1:7946";
         });

@@ -1,6 +1,6 @@
 namespace Swim.Features.Tests;
 
-/// <summary>A test host warns of a clock that stands still only where that clock can hold something up.</summary>
+/// <summary>A test host warns of a fake clock that stands still, but only if something in the host waits for that clock.</summary>
 public sealed class StoppedClockTests
 {
     private readonly FakeTimeProvider _clock = new();
@@ -70,7 +70,7 @@ public sealed class StoppedClockTests
         }
     }
 
-    /// <summary>The log is complete when the host has ended.</summary>
+    /// <summary>Ends the host, so that its log gets no further entries, and counts the warnings about the clock.</summary>
     private static async Task<int> CountWarningsAsync(TestHost host)
     {
         await host.EndAsync(stops: true);

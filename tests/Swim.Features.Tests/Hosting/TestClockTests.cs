@@ -172,7 +172,10 @@ public sealed class TestClockTests : IAsyncLifetime
         end.SetResult();
     }
 
-    /// <summary>A mistake in the account would otherwise only cost two seconds each time.</summary>
+    /// <summary>
+    /// The test waits without a limit for traffic in flight, because a mistake in counting that traffic would otherwise only cost two seconds each
+    /// time.
+    /// </summary>
     [Fact]
     [Trait("Tier", "Slow")]
     public async Task All_that_is_counted_arrives_through_a_split_a_stop_and_a_crash()
@@ -198,7 +201,7 @@ public sealed class TestClockTests : IAsyncLifetime
         Assert.Single(hosts[0].Cluster.Members);
     }
 
-    /// <summary>It plays several crashes, because timers that ring in one step may also happen to run in the right order.</summary>
+    /// <summary>The test plays several crashes, because timers that ring in one step may also happen to run in the right order.</summary>
     [Fact]
     [Trait("Tier", "Slow")]
     public async Task With_FastCrashDetection_the_first_failed_probe_ends_a_crashed_host()
@@ -232,7 +235,7 @@ public sealed class TestClockTests : IAsyncLifetime
 
         _clock.AutoAdvanceAmount = TimeSpan.FromSeconds(1);
 
-        // Such a clock could keep the thread that advances it.
+        // A clock that advances by itself could block the thread that advances it, so the call runs on another thread.
         var advancing = Task.Run(() => _cluster.AdvanceAsync(60 * Minute, Deadline.Token), Deadline.Token);
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => advancing.Within("it ends"));
 

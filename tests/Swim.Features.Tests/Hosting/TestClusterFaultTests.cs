@@ -91,7 +91,7 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
         _cluster.Split([hosts[0].Services, hosts[1].Services], [hosts[2].Services]);
         var late = await StartAsync(AddInbox);
 
-        // A value of this length takes a stream.
+        // A value of this length travels over TCP.
         await hosts[0].Cluster.SetStateAsync("long", new string('x', 20_000), Deadline.Token);
         await PublishAsync(hosts[0], "during");
         await _cluster.WaitUntilFormedAsync(Deadline.Token);

@@ -1,8 +1,8 @@
 namespace Swim.Features.Tests;
 
 /// <summary>
-/// The account of a test cluster knows what is in flight between its members. A receiver that does not run yet stands for a system that
-/// delivers late, because the account never looks into a socket.
+/// A test cluster counts the traffic that is in flight between its members. A receiver that does not run yet stands for an operating system that
+/// delivers late, because the counting never looks into a socket.
 /// </summary>
 public sealed class TestClusterTrafficTests : IDisposable
 {
@@ -82,7 +82,7 @@ public sealed class TestClusterTrafficTests : IDisposable
         }
     }
 
-    /// <summary>Its sockets stay open, so the system would accept the connection and report no closed port.</summary>
+    /// <summary>The sockets of the ended member stay open, so the operating system would accept the connection and report no closed port.</summary>
     [Fact]
     public async Task A_member_that_has_ended_refuses_without_the_system()
     {
@@ -99,7 +99,7 @@ public sealed class TestClusterTrafficTests : IDisposable
         Assert.True(failure?.IsRefusal);
         Assert.True(_one.Network.ArePortsClosed(port));
 
-        // The system may give its port to the next member.
+        // The operating system may give the port of the ended member to the next member.
         _traffic.Add(port[0]);
         Assert.Null(_one.Network.ArePortsClosed(port));
     }

@@ -137,7 +137,7 @@ public sealed class TestIsolationTests : NodeTests
         return host;
     }
 
-    /// <summary>Gives the default member its production in the settings, and the member blue in code.</summary>
+    /// <summary>Configures two members as for production: the default member by settings, and the member "blue" in code.</summary>
     private void AddProduction(IServiceCollection services, SwimNode production)
     {
         var address = production.LocalEndPoint;

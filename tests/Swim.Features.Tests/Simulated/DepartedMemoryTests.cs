@@ -5,8 +5,8 @@ namespace Swim.Features.Tests.Simulated;
 
 /// <summary>
 /// One instance with all features runs for two days, while the other two are replaced again and again. A day is the time for which a departed member
-/// is remembered. It lasts an hour here, unless SWIM_DAY_MINUTES says otherwise. The state of the leases differs by over ten kilobytes
-/// between two moments, and more restarts make that difference count less.
+/// is remembered. A day lasts an hour here, unless SWIM_DAY_MINUTES says otherwise. The state of the leases differs by over ten kilobytes between two
+/// moments, and more restarts make that difference count less.
 /// </summary>
 [Trait("Tier", "Long")]
 public sealed class DepartedMemoryTests
@@ -59,7 +59,10 @@ public sealed class DepartedMemoryTests
         Assert.True(growth < 1000, report);
     }
 
-    /// <summary>Encrypted sessions are forgotten after a fixed time and not with their members, so a day that is shorter than that time leaves them out.</summary>
+    /// <summary>
+    /// Returns the bytes to compare. Encrypted sessions are forgotten after a fixed time and not with their members, so they are left out if the day
+    /// is too short for that time.
+    /// </summary>
     private static long CountDue(LiveHeap heap) =>
         heap
             .BytesByHolder.Where(one =>

@@ -32,7 +32,7 @@ internal sealed class MembershipWorkload : Workload
 
     private List<VirtualMachine> Machines => Fleet.Running.ConvertAll(one => one.Machine);
 
-    /// <summary>The members have until the bound on recovery, and in any case the time to spread their last changes.</summary>
+    /// <summary>The time that the members have left to agree: until the recovery deadline, and at least enough to spread their last changes.</summary>
     private double TimeLeft => Math.Max(Run.RecoveryDeadline - Now, 30);
 
     public override void Prepare(VirtualMachine machine) =>
@@ -175,7 +175,7 @@ internal sealed class MembershipWorkload : Workload
             "The job without a lease does not run at the oldest member alone"
         );
 
-        // A newcomer may list an instance that is long gone once more, and must first find it silent.
+        // A newcomer may again list an instance that is long gone, and must first find that instance silent.
         Cluster.Within(TimeLeft, () => Fleet.IsWhole, "The instances do not form one cluster");
         Cluster.Within(
             20,
@@ -183,7 +183,7 @@ internal sealed class MembershipWorkload : Workload
             "A members file is out of date"
         );
 
-        // A member that is alone keeps those that it has lost, because it may only lack its network.
+        // A member that is alone keeps the lost members in its file, because the cause may be only its own network.
         bool IsCurrent(MembersFile file) =>
             all.Count > 1
                 ? file.Members.Count == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Swim.Features.Tests;
 
 /// <summary>
-/// Puts the records of a channel into the words of its model, which has small numbers for epochs and connections, and the count of the
-/// messages as its clock.
+/// Translates the records of a channel into the terms of the channel's model, which has small numbers for epochs and connections, and the count of
+/// the messages as its clock.
 /// </summary>
 internal sealed class ChannelWords(VirtualCluster cluster)
 {
@@ -13,7 +13,7 @@ internal sealed class ChannelWords(VirtualCluster cluster)
     private readonly Dictionary<long, int> _pings = new() { [0] = 0 };
     private readonly List<(Transmission Transmission, long At)> _messages = [];
 
-    // The age in a Started record holds only at the moment at which it is made.
+    // The Started records that were already translated, because the age in such a record is valid only when the record is made.
     private readonly ConditionalWeakTable<byte[], object> _started = [];
     private readonly Dictionary<ulong, int> _missedByAge = [];
 
@@ -65,14 +65,14 @@ internal sealed class ChannelWords(VirtualCluster cluster)
         return number;
     }
 
-    /// <summary>A ping that is sent now stands for the last message whose publish has returned.</summary>
+    /// <summary>Records a ping that is sent now, and returns its time in the model: the number of the last message whose publish has returned.</summary>
     public int AddPing(long time)
     {
         _pings.TryAdd(time, _messages.FindLastIndex(message => message.Transmission.HasEnded) + 1);
         return _pings[time];
     }
 
-    /// <summary>A time that no ping had stands for a message that does not exist.</summary>
+    /// <summary>Returns the model's time of a ping. A time that no ping had becomes the number of a message that does not exist.</summary>
     public int Ping(long time) => _pings.GetValueOrDefault(time, NextMessage);
 
     public object Resume(byte[] record, string from, string to) =>
@@ -84,7 +84,7 @@ internal sealed class ChannelWords(VirtualCluster cluster)
             count = Field(record, 2),
         };
 
-    /// <summary>A numbered record. One in an outbox must be seen here in the moment at which it is added.</summary>
+    /// <summary>Translates a numbered record for the model. A record in an outbox must be passed to this method as soon as it is added.</summary>
     public object Record(byte[] record, bool isInOutbox)
     {
         var kind = (RecordKind)record[0];

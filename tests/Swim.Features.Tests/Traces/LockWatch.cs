@@ -1,6 +1,9 @@
 namespace Swim.Features.Tests;
 
-/// <summary>A clock that reports each time that the lock of an extension is taken. It can do that because a driver reads the time of day once each time.</summary>
+/// <summary>
+/// A clock that reports each time that the lock of an extension is taken. That works because a driver reads the time of day once whenever it takes
+/// the lock.
+/// </summary>
 internal sealed class LockWatch(TimeProvider clock, Action beforeLock) : TimeProvider
 {
     public override long TimestampFrequency => clock.TimestampFrequency;

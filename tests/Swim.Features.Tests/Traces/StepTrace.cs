@@ -47,7 +47,7 @@ internal sealed class StepTrace(string kind, object constants)
         }
     }
 
-    /// <summary>For comparing states, which happens after each thing in the cluster, and so builds no tree of nodes.</summary>
+    /// <summary>Serializes a value for comparing states. That happens after each step of the cluster, so this method builds no tree of JSON nodes.</summary>
     public static string ToText(object value) => JsonSerializer.Serialize(value);
 
     private static JsonNode ToJson(object value) => JsonSerializer.SerializeToNode(value)!;

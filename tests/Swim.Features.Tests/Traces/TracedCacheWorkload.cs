@@ -5,13 +5,13 @@ namespace Swim.Features.Tests;
 /// <summary>One instance joins and reads a key, while others remove it. It asserts nothing, because the model judges its trace.</summary>
 internal sealed class TracedCacheWorkload : Workload
 {
-    /// <summary>The ticks at which the ages in a trace stop growing. The sum of two must fit into 31 bits.</summary>
+    /// <summary>The highest age in a trace, in ticks. The sum of two ages must fit into 31 bits.</summary>
     public const long MaxAge = 100 * TimeSpan.TicksPerSecond;
 
     // A bystander without a cache and two senders form the cluster. The next instance is the reader.
     private const int FirstInstances = 3;
 
-    // The cluster has formed by then, and has met no other fault.
+    // The second at which the reader joins. The cluster has formed by then, and has met no other fault.
     private const double JoinAt = 15;
 
     private readonly ClusterCacheOptions _options;
@@ -61,7 +61,7 @@ internal sealed class TracedCacheWorkload : Workload
 
     private VirtualProcess? Reader => Fleet.All.ElementAtOrDefault(FirstInstances);
 
-    /// <summary>Whether the process that starts next has a cache. The model has only so many senders, so later ones have none.</summary>
+    /// <summary>Whether the process that starts next has a cache. The model has a limited number of senders, so later processes have no cache.</summary>
     private bool NextHasCache => Fleet.All.Count > 0 && _senders.All.Count < TracedSenders.MaxCount;
 
     /// <summary>The faults that the model covers. Its reader is a newcomer, so the cluster scales out first.</summary>

@@ -5,10 +5,10 @@ internal sealed class TracedChannelWorkload : Workload
 {
     private const int BufferBytes = 256 << 10;
 
-    // The cluster has formed by then, and has met no fault.
+    // The second at which the trace begins. The cluster has formed by then, and has met no fault.
     private const double BeginAt = 12;
 
-    // That is long enough for the receiver to give up a sender that has ended.
+    // The time until the sender is replaced, which is long enough for the receiver to give up a sender that has ended.
     private const double ReplacementSeconds = 20;
 
     private readonly bool _isTopic;
@@ -42,7 +42,7 @@ internal sealed class TracedChannelWorkload : Workload
 
     private VirtualProcess To => Fleet.All[1];
 
-    /// <summary>The faults that the model covers. It has no new identities, so only the last fault ends a process.</summary>
+    /// <summary>Returns a scenario with the faults that the model covers. The model has no new identities, so only the last fault ends a process.</summary>
     public static Scenario ScenarioOf(int randomSeed)
     {
         FaultKind[] kinds = [LinkFaults.Partition, ProcessFaults.Pause, TransportFaults.ResetConnections];

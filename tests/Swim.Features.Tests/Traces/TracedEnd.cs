@@ -2,7 +2,7 @@ namespace Swim.Features.Tests;
 
 /// <summary>
 /// Writes what happens to one end of a channel into a trace. Frames are seen at the socket. What membership and timers decide is seen by
-/// looking at the messenger after each thing that happens in the cluster.
+/// looking at the messenger after each step of the cluster.
 /// </summary>
 internal abstract class TracedEnd : ISocketObserver
 {
@@ -47,7 +47,7 @@ internal abstract class TracedEnd : ISocketObserver
 
     private string OtherEnd => _end == "sender" ? "receiver" : "sender";
 
-    // The model has no stage between a member and one that has vanished, and has a channel before its first use.
+    // The presence of the peer as the model has it. The model has no stage for a leaving member, and has a channel before its first use.
     private Presence PresenceNow =>
         Channel?.Presence switch
         {
@@ -56,7 +56,7 @@ internal abstract class TracedEnd : ISocketObserver
             var presence => presence.Value,
         };
 
-    /// <summary>Writes the steps that the end has taken since the last line. A change without a step is a line "Rest", which is refused.</summary>
+    /// <summary>Writes the steps that this end has taken since the last line. A change without a step becomes a line "Rest", which the model refuses.</summary>
     public void Look()
     {
         if (!_process.IsRunning || Logic.IsClosed)

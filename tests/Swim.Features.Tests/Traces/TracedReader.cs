@@ -225,7 +225,7 @@ internal sealed class TracedReader
             $"{StepTrace.ToText(State())} {CompleteAt} {Trust.ConfirmedAt}"
         );
 
-    /// <summary>What tells which step a callback was.</summary>
+    /// <summary>The values by which the trace tells which step of the model a callback was.</summary>
     private sealed record Signs(
         long StepAt,
         bool IsReady,

@@ -1,6 +1,6 @@
 namespace Swim.Features.Tests;
 
-/// <summary>The end of a traced channel that subscribes. Its reader takes all that arrives at once.</summary>
+/// <summary>The end of a traced channel that subscribes. Its reader reads each message as soon as the message arrives.</summary>
 internal sealed class TracedReceiver : TracedEnd
 {
     private readonly Subscriber _subscriber;

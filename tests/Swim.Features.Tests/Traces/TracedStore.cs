@@ -85,7 +85,10 @@ internal sealed class TracedStore : IStepObserver<NodeIdentity>
     private static IEnumerable<SharedItem<NodeIdentity>> StatesOf(Packet<NodeIdentity> packet) =>
         packet.Items.Where(item => item.Kind == SharedItemKind.State);
 
-    /// <summary>The model has no membership, so the trace leaves out what R9.4 discards.</summary>
+    /// <summary>
+    /// Whether the trace includes a packet. The model has no membership, so the trace leaves out what R9.4 discards: packets of members that are not
+    /// active.
+    /// </summary>
     private bool IsBelieved(Packet<NodeIdentity> packet, State<NodeIdentity> state) =>
         packet.Header.Kind != MessageKind.ItemRequest
         && MemberTable.isActive(_identities, packet.Header.Source, state.Members);
