@@ -8,7 +8,8 @@ internal sealed class Course(Options options, CancellationToken stop)
 {
     private const string FirstGuide = "getting-started.md";
 
-    // A build takes two cores. Beside it, the members of another guide would warn that they run late, which fails that guide.
+    // How many guides run at once. A build takes two cores, and without free cores the members of another guide would warn that they run late, which
+    // fails that guide.
     private static readonly int GuidesAtOnce = Math.Max(1, Environment.ProcessorCount / 2);
 
     private int _failures;
@@ -79,7 +80,7 @@ internal sealed class Course(Options options, CancellationToken stop)
             verdict = $"FAILED {guide.Name}, {failure}";
         }
 
-        // One call, so that the lines of pages that run at once do not mix.
+        // The lines are written in one call, so that the lines of pages that run at once do not mix.
         var transcript = failure is not null || options.IsVerbose ? run.Transcript : [];
         Console.WriteLine(string.Join('\n', [.. transcript, verdict]));
     }

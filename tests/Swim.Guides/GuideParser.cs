@@ -188,7 +188,7 @@ internal sealed partial class GuideParser
         return [new AwaitOutput(line, terminal, new ExpectedOutput(lines))];
     }
 
-    /// <summary>Removes the instruction that begins with these words, and returns the rest of it.</summary>
+    /// <summary>Removes the instruction that begins with these words, and returns the rest of that instruction, or null if there is none.</summary>
     private string? Take(string beginning)
     {
         var found = _instructions.Find(text => text.StartsWith(beginning, StringComparison.Ordinal));

@@ -5,7 +5,7 @@ using Swim.TestKit;
 
 namespace Swim.Guides;
 
-/// <summary>Takes the steps of one page, and keeps a transcript.</summary>
+/// <summary>Carries out the steps of one page, and keeps a transcript.</summary>
 internal sealed partial class GuideRun(
     Workplace workplace,
     Shell shell,
@@ -165,8 +165,8 @@ internal sealed partial class GuideRun(
     }
 
     /// <summary>
-    /// A reader types slowly enough for gossip to spread. This program does not, so it repeats a command until
-    /// the output is as shown. It does not repeat a request that changes something.
+    /// Runs a command, and repeats it until the output is as the page shows, because this program is faster than a reader and gossip may not have
+    /// spread yet. A request that changes something is not repeated.
     /// </summary>
     private async Task RunAndCheckAsync(string command, string where, ExpectedOutput? expected)
     {

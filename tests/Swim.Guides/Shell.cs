@@ -13,7 +13,7 @@ internal sealed class Shell : IAsyncDisposable
 {
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(2);
 
-    // The longest build makes the native tool.
+    // The timeout of a build. The longest build is that of the native tool.
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(15);
 
     private static readonly string[] ProxyVariables = ["http_proxy", "https_proxy", "all_proxy"];
@@ -51,7 +51,7 @@ internal sealed class Shell : IAsyncDisposable
     public Task<Outcome> RunOutsideAsync(string command, string folder) =>
         RunAsync(StartInfo(["bash", "-c", command], folder), BuildTimeout);
 
-    /// <summary>Runs a command in the namespace, in a pseudo-terminal, because tools print otherwise into a pipe.</summary>
+    /// <summary>Runs a command in the namespace, in a pseudo-terminal, because tools print differently into a pipe.</summary>
     public Task<Outcome> RunInsideAsync(string command, string folder)
     {
         var script = $"stty cols 140 rows 50; set -o pipefail; {command}";

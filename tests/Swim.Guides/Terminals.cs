@@ -59,7 +59,10 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
         }
     }
 
-    /// <summary>By the time of the second output, any other terminal that prints it too has had a whole period to do so.</summary>
+    /// <summary>
+    /// Waits until one terminal has printed the output twice, and throws if another has printed it too. By the second output, any other terminal has
+    /// had a whole period to print it.
+    /// </summary>
     public async Task AwaitSoleOutputAsync(ExpectedOutput expected)
     {
         await AwaitOutputAsync(null, expected);
