@@ -1,9 +1,10 @@
-/// Says what the values of the code are in the model. It drops what only decides when a member polls, and whom it names as successor.
+/// Translates the values of the code into those of the model. The translation drops what only decides when a member polls, and whom the member names
+/// as successor.
 module internal Swim.LeaseModel.Abstraction
 
 open Swim.Core.Leases
 
-/// How members, times and numbers are written at one moment.
+/// How members, times and numbers of the code are converted for the model in one step.
 [<NoEquality; NoComparison>]
 type Scale<'Id> =
     {
@@ -11,10 +12,10 @@ type Scale<'Id> =
         IdOf: 'Id -> int64
         Now: AwakeTime
         HolderNow: HolderTime
-        /// The ticks of the code in one of the model.
+        /// The number of the code's ticks in one tick of the model.
         Unit: int64
         MaxAge: int64
-        /// Numbers of leases are times of day, so they must be moved to fit into 31 bits.
+        /// The base from which lease numbers are counted. Lease numbers are times of day, so they must be shifted to fit into 31 bits.
         FirstNumber: int64
     }
 
@@ -31,7 +32,7 @@ let ticks (scale: Scale<'Id>) (duration: int64) : Value =
 let number (scale: Scale<'Id>) (value: int64) : Value =
     Number(if value = 0L then 0L else value - scale.FirstNumber)
 
-/// Witness votes are random numbers, so their last digits tell them apart. 0 is none.
+/// Converts a witness vote, where 0 stands for none. Witness votes are random numbers, so their last digits tell them apart.
 let witnessVote (value: int64 option) : Value = Number(defaultArg value 0L % 1_000_000_007L)
 
 let witnessVotes (values: int64[]) : Value = many (Seq.map (Some >> witnessVote) values)
@@ -200,7 +201,7 @@ let asks (scale: Scale<'Id>) (effects: LeaseEffect<'Id> list) : Value =
     |> Seq.map (fun (asked, group) -> record [ "request", asked; "to", ids scale (Seq.map snd group) ])
     |> many
 
-/// What the transport repeats to each member after a step, given what it repeated before.
+/// Returns the renewals that the transport repeats to each member after a step, given those that it repeated before.
 let repeated
     (scale: Scale<'Id>)
     (before: Map<Value, Value>)

@@ -31,7 +31,7 @@ type internal Concretion(transition: Value) =
             }
         |> Option.filter (fun voters -> voters.Members.Length > 0)
 
-    /// A grant and a claim remember only the version. They need the same object only if it is the present electorate.
+    /// Returns the electorate of a version. A grant and a claim remember only the version, so they need the same object only if that is the present electorate.
     let ofVersion
         (version: Value)
         (voters: LeaseVoters<int64>)
@@ -160,7 +160,7 @@ type internal Concretion(transition: Value) =
             Peers = Array.map (peer value) (elementsOf value?peers)
         }
 
-    /// Where the model chooses to claim, the code has just received the last reply to a poll.
+    /// Returns the role for a state of the model. Where the model chooses to claim, the code has just received the last reply to a poll.
     let role (before: Value) : Role<int64> =
         let willing = transition?input?early?willing
 
@@ -206,13 +206,13 @@ type internal Concretion(transition: Value) =
         |> List.filter (fun (name, _) -> Array.contains other (ids (fieldsOf transition?view).[name]))
         |> List.fold (fun all (_, fact) -> all ||| fact) Facts.None
 
-    // The whole electorates come first, because a version alone must not take their place.
+    // The full electorates are registered first, so that an electorate made from a version alone does not take their place.
     do
         for part in [ transition?before; transition?before?tenure?renewal?news ] do
             electorate part?electorate |> ignore
 
-    /// The member has waited for long, so that it makes a new electorate wherever the model does. It has also just heard its last
-    /// holder, so that it discounts each voter that the model does.
+    /// The code's state before the transition. The member has waited for long, so that it makes a new electorate wherever the model does. It has also
+    /// just heard its last holder, so that it discounts each voter that the model does.
     member _.State: LeaseState<int64> =
         let before = transition?before
         let fresh = LeaseState.create (numberOf before?me) now

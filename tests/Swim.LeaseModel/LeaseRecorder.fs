@@ -6,7 +6,7 @@ open System.IO
 open Swim.Core.Leases
 open Swim.LeaseModel.Abstraction
 
-/// What the model must be told of a step, because it does not decide that itself.
+/// The inputs that the model must be given for a step, because the model does not decide them itself.
 module private Inputs =
 
     let private numberIn (state: LeaseState<'Id>) : int64 option =
@@ -52,7 +52,7 @@ module private Inputs =
                     "willing", many []
                 ]
 
-    /// The step is pure, so a Tick in its place shows what it has done before its event.
+    /// Returns all inputs of a step. The step is pure, so running a Tick in its place shows what the step has done before handling its event.
     let all
         (scale: Scale<'Id>)
         (before: LeaseState<'Id>)
@@ -171,7 +171,7 @@ module private Inputs =
 [<Sealed>]
 type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Action<string>) =
 
-    // It fits into 31 bits, and is above the two minutes after which a silent voter is removed.
+    // The highest age in a trace. The value fits into 31 bits, and is above the two minutes after which a silent voter is removed.
     let maxAge = 200L * LeaseState.Second
     let members = Dictionary<'Id, int64>()
     let claims = Dictionary<int64, int64>()
@@ -277,7 +277,7 @@ type internal LeaseRecorder<'Id when 'Id: equality and 'Id: not null>(write: Act
 /// Saves what recorders have written.
 module internal LeaseTraces =
 
-    /// TLC reads a file as one module, and needs 6 GB for 14,000 lines.
+    /// The number of lines after which a file ends, because TLC reads a file as one module, and needs 6 GB for 14,000 lines.
     [<Literal>]
     let private LinesOfAFile = 2000
 

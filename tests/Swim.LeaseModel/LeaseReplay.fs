@@ -1,4 +1,4 @@
-/// Takes the transitions of tla/leases/LeaseEmit.tla in the code.
+/// Replays the transitions of tla/leases/LeaseEmit.tla in the code.
 module internal Swim.LeaseModel.LeaseReplay
 
 open System.Text.Json

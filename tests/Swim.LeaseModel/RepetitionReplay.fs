@@ -1,6 +1,6 @@
-/// Takes the transitions of tla/leases/LeaseExchangeEmit.tla in the code.
+/// Replays the transitions of tla/leases/LeaseExchangeEmit.tla in the code.
 ///
-/// The model has one lease. The code also has a second one whose renewal is never sent, which no operation may touch.
+/// The model has one lease. The code also has a second lease whose renewal is never sent, which no operation may touch.
 module internal Swim.LeaseModel.RepetitionReplay
 
 open System
@@ -90,7 +90,8 @@ let private ofVoter (state: IncomingRenewals<string>) : Value =
             "repeatedAt", Number state.RepeatedAt.Ticks
         ]
 
-/// A renewal that stops standing must be returned, or it would never be sent again.
+/// Returns the holder's state after an operation, or an error text. An operation that stops repeating a renewal must return that renewal, or it would
+/// never be sent again.
 let private withAgain
     (before: Value)
     (struct (state: OutgoingRenewals<string, string>, again: string list))
