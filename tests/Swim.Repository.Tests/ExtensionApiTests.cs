@@ -6,12 +6,12 @@ public sealed class ExtensionApiTests
     // What extensions may use beside the folder Extending and the public API. None of these runs a member.
     private static readonly string[] Helpers =
     [
-        // They find the context, and register with the host.
+        // These types find the context, and register with the host.
         "ExtensionStarter",
         "FirstTagEditor",
         "IMemberHealthCheck",
         "MemberContexts",
-        // They are values of the view, or read a snapshot.
+        // These types are values of the view, or read a snapshot.
         "KnownSeeds",
         "Leaving",
         "MemberNames",
@@ -25,7 +25,7 @@ public sealed class ExtensionApiTests
         "ServiceTag",
         "Standing",
         "Standings",
-        // They are what the database witness has concluded, and the way to ask it.
+        // These types hold what the database witness has concluded, and ask the witness.
         "MemberWitness",
         "OwnReservations",
         "ProcessEnds",
@@ -33,7 +33,7 @@ public sealed class ExtensionApiTests
         "WitnessReservations",
         "WitnessRead",
         "WitnessVotes",
-        // They are the production checks, and what the doctor asks of them.
+        // These types are the production checks, and what the doctor asks of those checks.
         "ApplicationStart",
         "BeliefsFormat",
         "Checkup",
@@ -42,7 +42,7 @@ public sealed class ExtensionApiTests
         "FailedCarriers",
         "OptionsWatch`1",
         "ProductionCheck",
-        // They count and show.
+        // These types count and show.
         "AttributeValues",
         "LogThrottle",
         "MemberMeter",
@@ -56,7 +56,7 @@ public sealed class ExtensionApiTests
         "PageQuery",
         "PrintableText",
         "TableLayout`1",
-        // They check arguments, and read or write bytes.
+        // These types check arguments, and read or write bytes.
         "Bounds",
         "FieldReader",
         "FieldWriter",
@@ -64,7 +64,7 @@ public sealed class ExtensionApiTests
         "ItemWriter`1",
         "NetworkSet",
         "TextFile",
-        // They start threads and queue work in a way that outlasts a shortage.
+        // These types start threads and queue work in a way that outlasts a shortage of threads.
         "Pool",
         "ThreadStarter",
     ];

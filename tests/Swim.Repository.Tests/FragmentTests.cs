@@ -39,7 +39,7 @@ public sealed partial class FragmentTests
         RepositoryFiles.Files("samples", ".cs").Select(file => RepositoryFiles.Read(file))
     );
 
-    // A fragment that is part of a sample is built with that sample.
+    // The fragments to compile. A fragment that is part of a sample is left out, because it is built with that sample.
     public static TheoryData<string, int> Fragments =>
         [
             .. from page in RepositoryFiles.Files(".", ".md")

@@ -11,7 +11,7 @@ namespace Swim.Repository.Tests;
 /// </summary>
 public sealed class JsonContractTests
 {
-    // These run or hold something, and a program writes the values that they return.
+    // The types that are not values. They run or hold something, and a program serializes only the values that they return.
     private static readonly string[] NoValues =
     [
         "ISwimBuilder",
@@ -21,7 +21,7 @@ public sealed class JsonContractTests
         "SwimNode",
     ];
 
-    // These derive from a class of .NET that cannot be written.
+    // Classes of .NET that cannot be serialized. The types that derive from them are not checked.
     private static readonly Type[] ForeignKinds =
     [
         typeof(Attribute),
@@ -74,7 +74,7 @@ public sealed class JsonContractTests
     private static JsonSerializerOptions OptionsOf(JsonSerializerDefaults defaults) =>
         defaults == JsonSerializerDefaults.Web ? JsonSerializerOptions.Web : JsonSerializerOptions.Default;
 
-    // A generic interface is a contract for the program's own types.
+    // Returns why a type cannot be serialized. A generic interface is skipped, because it is a contract for the program's own types.
     private static IEnumerable<string> Faults(Type type, JsonSerializerOptions options) =>
         ForeignKinds.Any(type.IsSubclassOf)
         || type

@@ -117,7 +117,10 @@ public sealed class MutantListTests
     public void Logic_is_found_in_code_only(string source, bool hasLogic) =>
         Assert.Equal(hasLogic, HasLogic(source));
 
-    /// <summary>The parser of C# cannot find the branches of F#.</summary>
+    /// <summary>
+    /// Whether a name is that of an F# file of the core's leases. Those files are treated separately, because the C# parser cannot find their
+    /// branches.
+    /// </summary>
     private static bool IsOfCore(string name) =>
         RepositoryFiles.Files("Swim.Core/src/Leases", ".fs").Any(path => path.EndsWith($"/{name}.fs"));
 
