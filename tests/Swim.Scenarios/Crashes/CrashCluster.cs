@@ -13,7 +13,7 @@ internal sealed class CrashCluster(string name, bool isFast) : ProcessCluster<Cr
     /// <summary>How often a member has seen another one become Down.</summary>
     public int Downs => Started.Sum(member => member.Downs);
 
-    /// <summary>How many of those have come from the member's own check of a port.</summary>
+    /// <summary>How many of the <see cref="Downs"/> have come from the member's own check of a port.</summary>
     public int ClosedPorts => Started.Sum(member => member.ClosedPorts);
 
     /// <summary>Starts the members that do not run, and waits until each has probed all others.</summary>
@@ -29,7 +29,7 @@ internal sealed class CrashCluster(string name, bool isFast) : ProcessCluster<Cr
         await Task.Delay(2 * Last * SwimConfig.Lan().ProbePeriod);
     }
 
-    /// <summary>Kills the last so many members, and returns the seconds until all others have removed them.</summary>
+    /// <summary>Kills the last <paramref name="count"/> members, and returns the seconds until all others have removed them.</summary>
     public async Task<double> KillAsync(int count)
     {
         var places = Enumerable.Range(Last + 1 - count, count).ToList();

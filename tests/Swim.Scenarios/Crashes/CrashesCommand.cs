@@ -17,7 +17,8 @@ internal static class CrashesCommand
 
     private static readonly TimeSpan LossTime = TimeSpan.FromSeconds(40);
 
-    // A trial may return the seconds until all members agree. Heavy loss comes last, because members need a while to regain their health.
+    // A trial is one fault with its expected result, and may return the seconds until all members agree. Heavy loss comes last, because members need
+    // a while to regain their health.
     private static readonly Trial[] Trials =
     [
         .. Enumerable.Repeat(new Trial("kill -9", ClosedPort: true, async one => await one.KillAsync(1)), 5),
@@ -122,7 +123,7 @@ internal static class CrashesCommand
         await cluster.PauseAsync();
     }
 
-    /// <summary>Its time counts from the end of the fault.</summary>
+    /// <summary>Rejects all traffic of the last member for three seconds. The returned time counts from the end of that fault.</summary>
     private static async Task<double?> RejectAllAsync(CrashCluster cluster)
     {
         await Lasting(cluster.Network.RejectAsync(Last, rejectsUdp: true), TimeSpan.FromSeconds(3));

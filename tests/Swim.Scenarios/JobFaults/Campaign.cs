@@ -8,8 +8,8 @@ namespace Swim.Scenarios.JobFaults;
 /// </summary>
 internal sealed class Campaign(Options options)
 {
-    // A new process compiles for seconds. If dozens do that on two cores, each is paused for longer than SettleTime while it starts, which
-    // breaks premise 3 of docs/guarantees.md.
+    // Limits how many processes start at once. A new process compiles for seconds. If dozens do that on two cores, each is paused for longer than
+    // SettleTime while it starts, which breaks premise 3 of docs/guarantees.md.
     private const int StartingProcesses = 12;
 
     private readonly ConcurrentQueue<Trial> _trials = new();
@@ -81,7 +81,8 @@ internal sealed class Campaign(Options options)
         return new(isFatal[false].SelectMany(fault => Enumerable.Repeat(fault, options.Rounds)));
     }
 
-    // A cluster is replaced after a violation or the loss of its quorum, so that it cannot spoil the next trial.
+    // Runs faults from the queue one after the other. The cluster is replaced after a violation or the loss of its quorum, so that it cannot spoil
+    // the next fault.
     private async Task RunLaneAsync(
         Setup setup,
         ConcurrentQueue<Fault> faults,

@@ -3,10 +3,10 @@ namespace Swim.Scenarios.JobFaults;
 /// <summary>Judges the part of a history between two times.</summary>
 internal sealed class Checker(History history, double since, double until)
 {
-    // R22.7: a paused process continues for a moment when it resumes.
+    // R22.7: how long a paused run may continue after its process resumes.
     private const double MaxSecondsAfterResume = 2;
 
-    // R22.7: a run is repeated if its process ends before a quorum has learned of its success.
+    // R22.7: the time in which a quorum learns of a run's success. The run is repeated if its process ends before that.
     private const double SecondsToTellSuccess = 0.5;
 
     private readonly Entry[] _entries = history.Entries;
@@ -48,7 +48,7 @@ internal sealed class Checker(History history, double since, double until)
             entry.What == EntryKind.CancellationSeen && entry.Job == job && IsInside(entry)
         );
 
-    /// <summary>Whether the runs that were under way at the beginning have ended within so many seconds.</summary>
+    /// <summary>Whether the runs that were under way at the beginning have ended within the given seconds.</summary>
     public bool EndsWithin(string job, double seconds) =>
         history.RunsOf(job).All(run => run.Begin.Time >= since || run.Until <= since + seconds);
 

@@ -18,7 +18,9 @@ internal sealed record Expectation(
     bool LosesQuorum = false
 )
 {
-    /// <summary>The default lease time, and time to make the fault and to end the run.</summary>
+    /// <summary>
+    /// The time within which a holder that is cut off must end its run: the default lease time, plus time to make the fault and to end the run.
+    /// </summary>
     public const int SecondsToLoseLease = 19;
 
     public static readonly Expectation Undisturbed = new(0, CancelsNothing: true);
@@ -27,7 +29,7 @@ internal sealed record Expectation(
 
     private static readonly Expectation PartitionTimesOut = new(140, MinGap: 110);
 
-    // The trial watches for as long as a survivor in the default mode may take.
+    // No member may take over. The trial watches for as long as a survivor in the default mode may take.
     private static readonly Expectation NoTakeover = new(
         double.PositiveInfinity,
         MinGap: PartitionTimesOut.MaxGap,

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Swim.Scenarios.JobFaults;
 
-/// <summary>Makes the faults that give a running member the signs of an end (R20.11).</summary>
+/// <summary>Makes the faults that make a running member look as if it had crashed (R20.11).</summary>
 /// <param name="scene">The cluster, and the length of the fault.</param>
 /// <param name="atHolder">Whether the fault is at the holder, and not at another member.</param>
 internal sealed class FalseEnds(Scene scene, bool atHolder)

@@ -1,12 +1,12 @@
 namespace Swim.Scenarios.JobFaults;
 
 /// <summary>A fault that can be chosen on the command line.</summary>
-/// <param name="Name">Its name there.</param>
-/// <param name="Seconds">How long it lasts; null if it ends with an event.</param>
+/// <param name="Name">The name of the fault on the command line.</param>
+/// <param name="Seconds">How long the fault lasts; null if it ends with an event.</param>
 /// <param name="Summary">What happens.</param>
 /// <param name="MakeAsync">Makes the fault, and returns when it is time to restore the cluster.</param>
-/// <param name="MinSize">The smallest cluster that can have it.</param>
-/// <param name="IsFatalTo">Whether it takes the quorum from such a cluster for good, so that it cannot be judged there.</param>
+/// <param name="MinSize">The smallest cluster that can have the fault.</param>
+/// <param name="IsFatalTo">Whether the fault takes the quorum from such a cluster for good, so that it cannot be judged there.</param>
 internal sealed record Fault(
     string Name,
     int? Seconds,
@@ -81,6 +81,6 @@ internal sealed record Fault(
 
     public string Description => Seconds is null ? Summary : $"{Summary} ({Seconds} s)";
 
-    /// <summary>The length that was chosen, unless this fault is meant to be short.</summary>
+    /// <summary>Returns the length that the user has chosen, unless this fault is meant to be short or has no length.</summary>
     public int SecondsOr(int? chosen) => (Seconds > Scene.HarmlessSeconds ? chosen : null) ?? Seconds ?? 0;
 }

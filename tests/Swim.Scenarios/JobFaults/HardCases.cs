@@ -11,7 +11,7 @@ internal sealed class HardCases(Scene scene)
 
     private static readonly TimeSpan TimeUntilReuse = TimeSpan.FromSeconds(2);
 
-    /// <summary>The one after which a cluster may have to be replaced comes last.</summary>
+    /// <summary>The faults. The fault after which a cluster may have to be replaced comes last.</summary>
     public static Fault[] Faults { get; } =
     [
         new(
@@ -51,7 +51,10 @@ internal sealed class HardCases(Scene scene)
 
     private Network Network => Cluster.Network;
 
-    /// <summary>Members that trust the signs of an end may both run the job, and may both give it up when they meet.</summary>
+    /// <summary>
+    /// What is allowed when the holder only seems to have crashed. Members that trust the signs of a crash may both run the job, and may both give it
+    /// up when they meet.
+    /// </summary>
     private Expectation SeemsEnded =>
         Cluster.Setup.TrustsSigns ? Expectation.SilentLoss with { MayOverlap = true } : scene.HolderIsCutOff;
 

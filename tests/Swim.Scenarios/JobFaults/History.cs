@@ -58,7 +58,7 @@ internal sealed record Entry(
 /// <summary>A run, with its end if it has one, and the long pause that fell into it.</summary>
 internal sealed record Run(Entry Begin, Entry? End, Entry? Pause)
 {
-    /// <summary>When it ceased to work under its lease.</summary>
+    /// <summary>When the run ceased to work under its lease; infinite while the run is under way.</summary>
     public double Until => (Pause ?? End)?.Time ?? double.PositiveInfinity;
 
     public bool IsUnderWay => double.IsInfinity(Until);

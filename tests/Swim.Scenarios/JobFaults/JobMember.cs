@@ -80,7 +80,7 @@ internal static class JobMember
 
     private sealed class Recorder(string member)
     {
-        // A real job does not end in the instant of its cancellation, and its successor must wait for that.
+        // How long a run continues after its cancellation. A real job does not end at once either, and its successor must wait for the end.
         private static readonly TimeSpan CleanUpTime = TimeSpan.FromMilliseconds(300);
 
         public async Task WorkAsync(JobRun run, TimeSpan duration, CancellationToken stop)

@@ -31,10 +31,12 @@ internal sealed class MemberProcess : ChildProcess
 
     public string Name { get; }
 
-    /// <summary>How many members it sees, itself included.</summary>
+    /// <summary>How many members this member sees, itself included.</summary>
     public int Sees => _sees;
 
-    /// <summary>Whether its job has heard from the holder. It would otherwise take the cluster for a new one if all others stopped.</summary>
+    /// <summary>
+    /// Whether this member's job has heard from the holder. The job would otherwise take the cluster for a new cluster if all other members stopped.
+    /// </summary>
     public bool KnowsHolder => _knowsHolder;
 
     /// <summary>The lines of the trace of each lease, if SWIM_TRACES is set.</summary>

@@ -50,7 +50,7 @@ internal sealed record Options
 
     public int Rounds { get; private init; } = 1;
 
-    /// <summary>With twice as many, the members run late, so that the times measure the machine.</summary>
+    /// <summary>Limits how many members run at once. With twice as many, the members run late, so that the times would measure the machine.</summary>
     public int Processes { get; private init; } = 11 * Environment.ProcessorCount;
 
     public string? Logs { get; private init; }

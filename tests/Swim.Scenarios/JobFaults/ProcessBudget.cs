@@ -5,10 +5,10 @@ internal sealed class ProcessBudget(int processes) : IDisposable
 {
     private readonly SemaphoreSlim _free = new(processes);
 
-    // Two clusters that each had a part of their processes could wait for each other forever.
+    // Lets one cluster at a time acquire processes, because two clusters that each had a part of their processes could wait for each other forever.
     private readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>Does the work as soon as so many processes are free.</summary>
+    /// <summary>Does the work as soon as <paramref name="count"/> processes are free.</summary>
     public async Task RunAsync(int count, Func<Task> work)
     {
         await _turn.WaitAsync();

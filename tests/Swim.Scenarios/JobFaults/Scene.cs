@@ -7,7 +7,7 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
     public const int HarmlessSeconds = 8;
     private const int LeaseSeconds = 16;
 
-    // The holder comes first.
+    // The machines of the cluster, beginning with the holder.
     private readonly int[] _machines =
     [
         .. Enumerable.Range(0, cluster.Size).OrderBy(machine => machine != holder),
@@ -167,7 +167,7 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         }
     }
 
-    /// <summary>Makes a fault, and lets it stand for its length.</summary>
+    /// <summary>Makes a fault, and keeps the fault in force for its length.</summary>
     public async Task HoldAsync(Task fault)
     {
         await fault;
@@ -175,7 +175,7 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         await Task.Delay(TimeSpan.FromSeconds(seconds));
     }
 
-    /// <summary>Makes a fault, and waits for the takeover. Where none may come, it gives the members time to prove that wrong.</summary>
+    /// <summary>Makes a fault, and waits for the takeover. If no takeover is allowed, waits long enough for a wrong takeover to show.</summary>
     public async Task<Expectation> AwaitSuccessorAsync(Task fault, Expectation expectation)
     {
         await fault;

@@ -12,7 +12,7 @@ internal sealed record Setup(int Size, Mode Mode, bool HasWitness)
 {
     public bool IsStrict => Mode == Mode.Strict;
 
-    /// <summary>Whether nothing keeps a member from taking a running one for ended.</summary>
+    /// <summary>Whether the members believe the signs of a crash without a confirmation, so that they can take a running member for crashed.</summary>
     public bool TrustsSigns => !IsStrict && !HasWitness;
 
     /// <summary>Whether the others are a quorum without the holder. Of two, the other needs the witness to win the tie.</summary>

@@ -11,7 +11,7 @@ namespace Swim.Scenarios.JobFaults;
 /// <param name="LostQuorum">Whether the cluster could not recover, so that the trial ended without a takeover.</param>
 /// <param name="ScheduledGapSeconds">The longest time between two runs of the scheduled job.</param>
 /// <param name="Cancellations">The runs of both jobs that were cancelled.</param>
-/// <param name="LoadAverage">That of the last minute, because an overloaded machine lengthens the gaps.</param>
+/// <param name="LoadAverage">The load average of the last minute, because an overloaded machine lengthens the gaps.</param>
 /// <param name="Violations">What was wrong.</param>
 internal sealed record Trial(
     string Fault,
@@ -69,7 +69,7 @@ internal sealed record Trial(
             violations.AddRange(Compare(checker, expectation, JobMember.Endless, slack: 0));
         }
 
-        // The fault is aimed at the holder of the endless job, and is another fault for a job that is held elsewhere.
+        // The fault is aimed at the holder of the endless job, so the expectation applies to the scheduled job only if that member holds both.
         if (expectation is not null && holdsBoth)
         {
             violations.AddRange(Compare(checker, expectation, JobMember.Scheduled, JobMember.PeriodSeconds));

@@ -8,10 +8,10 @@ internal sealed class StepFailedException(string message) : Exception(message);
 /// <summary>The monotonic clock, which the pods share with this process.</summary>
 internal static class Clock
 {
-    // After a silent end, caches return to normal only after two minutes.
+    // The timeout of a wait. After a pod has vanished without a sign, caches return to normal only after two minutes.
     private const double MaxWaitSeconds = 240;
 
-    /// <summary>In seconds.</summary>
+    /// <summary>The current time in seconds.</summary>
     public static double Now => (double)Stopwatch.GetTimestamp() / Stopwatch.Frequency;
 
     /// <exception cref="StepFailedException">The condition did not hold in time.</exception>

@@ -8,7 +8,7 @@ internal sealed record Thaw(string Pod, double At);
 /// <summary>What the runs of <see cref="ObservedJob"/> have written so far.</summary>
 internal sealed class JobJournal
 {
-    // R22.7: a paused process continues for a moment when it resumes.
+    // R22.7: how long a paused run may continue after its process resumes.
     private const double MaxSecondsAfterThaw = 2;
 
     private readonly Run[] _runs =
@@ -23,7 +23,7 @@ internal sealed class JobJournal
     /// <summary>The pod whose run began last, if that is still at work.</summary>
     public string? Holder => _runs is [.., var last] && last.Pulses[^1] > Clock.Now - 1 ? last.Pod : null;
 
-    /// <summary>The longest time in which no run worked, which is at least one pulse.</summary>
+    /// <summary>The longest time in which no run worked, which is at least the interval at which a run writes the time.</summary>
     public double LongestGap(double since, double until)
     {
         double[] times =

@@ -17,7 +17,7 @@ internal sealed class ObservedJob(JobRun run) : IClusterJob
 
     private static readonly TimeSpan Pulse = TimeSpan.FromMilliseconds(100);
 
-    // A real job does not end in the instant of its cancellation, and its successor must wait for that.
+    // How many more times a run writes the time after its cancellation. A real job does not end at once either, and its successor must wait for the end.
     private const int PulsesAfterCancellation = 5;
 
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -17,7 +17,7 @@ internal sealed record Step(string Name, bool IsOrderly, Func<StepRunner, Task> 
         new("to-2", IsOrderly: true, _ => ScaleAsync(2)),
         new("to-3", IsOrderly: true, _ => ScaleAsync(3)),
         new("evict", IsOrderly: true, runner => runner.EvictAsync()),
-        // This comes before a pod vanishes, because the others would keep the old key for that pod for an hour.
+        // This step comes before a pod vanishes, because the others would keep the old key for that pod for an hour.
         new("rotate", IsOrderly: true, runner => runner.RotateKeyAsync()),
         new("force", IsOrderly: false, runner => runner.DeleteWithoutGraceAsync()),
         new("kill", IsOrderly: false, runner => runner.KillAsync()),

@@ -2,13 +2,13 @@ using System.Text.Json.Nodes;
 
 namespace Swim.Scenarios.Kubernetes;
 
-/// <summary>Takes steps under traffic. A step lasts until the shop works normally again, so that its figures have all that it costs.</summary>
+/// <summary>Carries out steps under traffic. A step lasts until the shop works normally again, so that the step's figures include all its costs.</summary>
 internal sealed class StepRunner(Deployment deployment, Customer customer, Traffic traffic)
 {
-    // This is longer than the takeover of a job, and shorter than the patience of the liveness probe.
+    // How long a pod is frozen. That is longer than the takeover of a job, and shorter than the time after which the liveness probe restarts the pod.
     private static readonly TimeSpan FreezeTime = TimeSpan.FromSeconds(35);
 
-    // This is longer than the detection of a failure, whose effects must not fall into the next step.
+    // The wait at the end of a step. The wait is longer than the detection of a failure, whose effects must not fall into the next step.
     private const double CalmSeconds = 12;
 
     private Thaw? _thaw;

@@ -24,12 +24,12 @@ internal sealed class Cluster(int size, string bridge, string name, SemaphoreSli
 
     public int DatabaseMachine => size + 1;
 
-    /// <summary>The start of the fault, or the return of the database if that was down.</summary>
+    /// <summary>The time from which the pause in writes is measured: the start of the fault, or the return of the database if the database was down.</summary>
     public double PauseCountsFrom { get; set; }
 
     public static async Task UntilAsync(Func<bool> holds, string what)
     {
-        // Dozens of clusters wait at once, so they look more seldom than a test does.
+        // Dozens of clusters wait at once, so they poll less often than a test does.
         using var glance = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         var deadline = Instance.Now + Deadline.Longest.TotalSeconds;
 

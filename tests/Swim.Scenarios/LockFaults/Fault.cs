@@ -4,7 +4,7 @@ namespace Swim.Scenarios.LockFaults;
 /// <param name="PlayAsync">Causes the fault, and completes when its effects have been watched for long enough.</param>
 internal sealed record Fault(string Name, string Description, Func<Cluster, Task> PlayAsync)
 {
-    // This is longer than any allowed pause, so a pause that does not end is a violation.
+    // How long a fault is watched. That is longer than any allowed pause, so a pause that does not end is a violation.
     private const int WatchSeconds = 60;
     private const int PartitionSeconds = 180;
 

@@ -22,7 +22,7 @@ internal sealed class Instance : ChildProcess
 
     public ConcurrentQueue<(double At, string Text)> Lines { get; } = [];
 
-    /// <summary>Whether it has run the job for a time that is many hours from the true time.</summary>
+    /// <summary>Whether this instance has run the job for a time that is many hours from the true time.</summary>
     public bool HasInvoicedAnotherDay =>
         Lines
             .Where(line => line.Text.StartsWith(Writing, StringComparison.Ordinal))
@@ -89,7 +89,7 @@ internal sealed class Instance : ChildProcess
         await SignalAsync("CONT");
     }
 
-    /// <summary>The times in which it has worked as the holder of a lock. A paused process does not work.</summary>
+    /// <summary>The periods in which this instance has worked as the holder of a lock. A paused process does not work.</summary>
     public IEnumerable<(double From, double To)> TimesWith(string name, double end)
     {
         const string Got = "Got the token ";

@@ -92,7 +92,7 @@ internal sealed class Network(string name) : IDisposable
             .. rejectsUdp ? ["ip protocol udp reject"] : Array.Empty<string>(),
         ];
 
-        // A datagram that the machine's own firewall rejects fails at once. Those of the others answer it like a firewall on the way.
+        // A datagram that the machine's own firewall rejects fails at once. The other machines' firewalls answer it like a firewall on the way.
         var atOthers = All.Where(other => rejectsUdp && other != machine)
             .Select(other =>
                 FilterAsync(
@@ -174,7 +174,9 @@ internal sealed class Network(string name) : IDisposable
 
     private static string HardwareAddressOf(int machine) => $"02:00:00:00:00:{machine + 1:x2}";
 
-    /// <summary>All machines then ask for the address again, because they would send to its last owner for up to a minute.</summary>
+    /// <summary>
+    /// Adds or removes an address. All machines then resolve the address again, because they would send to its last owner for up to a minute.
+    /// </summary>
     private async Task ChangeAddressAsync(string verb, string address, int machine)
     {
         await Tool.RunAsync([.. On(machine), "ip", "address", verb, $"{address}/24", "dev", "eth0"]);

@@ -51,7 +51,7 @@ internal static class Proxy
         }
         catch (SocketException)
         {
-            // Like a real sidecar, it has accepted the connection, and now closes it.
+            // Like a real sidecar, the proxy has accepted the connection, and now closes it.
         }
     }
 

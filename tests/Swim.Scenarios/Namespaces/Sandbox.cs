@@ -11,7 +11,7 @@ internal static class Sandbox
 {
     public const string Command = "sandboxed";
 
-    /// <summary>Outside of the sandbox, it repeats this program's command line inside. There it runs the scenario.</summary>
+    /// <summary>Outside of the sandbox, starts this program again in the sandbox with the same command line. Inside the sandbox, runs the scenario.</summary>
     public static Task<int> RunAsync(Func<Task<int>> scenario, bool measuresCost = false)
     {
         var arguments = Environment.GetCommandLineArgs()[1..];

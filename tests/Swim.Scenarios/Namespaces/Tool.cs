@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Swim.Scenarios.Namespaces;
 
-/// <summary>The arguments are wrong, or the machine lacks something. It says nothing about the product.</summary>
+/// <summary>The arguments are wrong, or the machine lacks something. This exception says nothing about the product.</summary>
 internal sealed class CannotRunException(string message) : Exception(message);
 
 /// <summary>Starts other programs.</summary>

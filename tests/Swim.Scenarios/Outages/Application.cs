@@ -118,7 +118,7 @@ internal static class Application
             }
             catch (Exception exception) when (exception is RedisException or RedisTimeoutException)
             {
-                // The next second tries again.
+                // The application tries again in the next second.
             }
         }
     }
