@@ -41,7 +41,7 @@ public class ChildProcess : IAsyncDisposable
 
     public bool HasExited => _process.HasExited;
 
-    /// <summary>Completes when the streams that are followed have ended.</summary>
+    /// <summary>Completes when the streams that <see cref="Follow"/> reads have ended.</summary>
     protected Task Following { get; private set; } = Task.CompletedTask;
 
     /// <summary>Writes a line to its standard input.</summary>

@@ -15,7 +15,7 @@ public sealed class PostgresServer : IAsyncDisposable
 
     private static readonly string? Programs = FindPrograms();
 
-    // The server's user creates it, because PostgreSQL refuses a folder of another owner.
+    // The data folder. The server's user creates the folder, because PostgreSQL refuses a folder of another owner.
     private readonly string _data = Path.Combine(
         IsRoot ? "/tmp" : Path.GetTempPath(),
         $"swim-postgres-{Guid.NewGuid():N}"

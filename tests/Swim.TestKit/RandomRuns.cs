@@ -62,7 +62,7 @@ public static class RandomRuns
 
         while (randomSeed <= end || elapsed.Elapsed.TotalSeconds < seconds)
         {
-            // The quick and the long test of a workload begin at different seeds, and must not continue with the same ones.
+            // The quick and the long test of a workload begin at different seeds, and must not continue with the same further seeds.
             var distance = randomSeed > end ? first * FurtherSeeds : 0;
             yield return offset + distance + randomSeed++;
 

@@ -3,8 +3,8 @@ using Swim.Host;
 namespace Swim.TestKit;
 
 /// <summary>
-/// The wait that a test on real sockets needs before it relies on what members know of each other. A member lists another before that one's
-/// metadata has arrived, and the metadata has its name, its tags, its topics and its jobs. On a busy machine, that can take seconds.
+/// The wait that a test on real sockets needs before it relies on what members know of each other. A member lists another before the other's metadata
+/// has arrived, and the metadata has its name, its tags, its topics and its jobs. On a busy machine, that can take seconds.
 /// </summary>
 internal static class Acquaintance
 {
