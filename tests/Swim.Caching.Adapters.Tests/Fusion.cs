@@ -30,7 +30,7 @@ internal static class Fusion
         string name = FusionCacheOptions.DefaultCacheName
     ) => instance.Services.GetRequiredService<IFusionCacheProvider>().GetCache(name);
 
-    /// <summary>The cached value, or else this one. The tag is the first letter of the key.</summary>
+    /// <summary>Returns the cached value, or else caches and returns <paramref name="value"/>. The tag is the first letter of the key.</summary>
     public static async Task<string> GetAsync(this IFusionCache cache, string key, string value) =>
         await cache.GetOrSetAsync(
             key,

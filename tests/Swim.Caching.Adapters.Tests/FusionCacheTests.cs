@@ -321,7 +321,7 @@ public sealed class FusionCacheTests : IAsyncDisposable
         return instance.Cache();
     }
 
-    /// <summary>Two instances whose changes wait for each other, and which use their memory.</summary>
+    /// <summary>Starts two instances with <c>WaitForAllInstances</c>, and waits until the reader uses its memory and gets the writer's messages.</summary>
     private async Task<(IFusionCache Writer, IFusionCache Reader)> PairAsync(SharedLevel? shared = null)
     {
         var writer = await StartAsync(Instances.WaitForAll, shared);

@@ -6,7 +6,7 @@ using ZiggyCreatures.Caching.Fusion;
 
 namespace Swim.Caching.Adapters.Tests;
 
-/// <summary>A setting of FusionCache that voids the guarantee is named.</summary>
+/// <summary>Swim warns of each setting of FusionCache that voids the guarantee.</summary>
 public sealed class FusionWarningTests
 {
     [Fact]

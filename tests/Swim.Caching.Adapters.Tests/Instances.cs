@@ -13,7 +13,7 @@ internal sealed class Instances : IAsyncDisposable
     /// <summary>A seed that never answers, so that its instance cannot be sure that it gets all removals.</summary>
     public string SilentSeed => $"{_silent.Client.LocalEndPoint}";
 
-    /// <summary>No time clears the memory, so only removals can make a test pass.</summary>
+    /// <summary>Keeps entries from expiring during a test, so that only removals can make the test pass.</summary>
     public static void NeverExpire(ClusterCacheOptions options) =>
         options.MaxStaleTime = TimeSpan.FromHours(1);
 

@@ -11,13 +11,15 @@ internal sealed class SharedLevel : IDistributedCache
     private Pause? _nextWrite;
     private Pause? _nextRemoval;
 
-    /// <summary>The read has its result before the pause. Reads of FusionCache's own keys, which begin with two underscores, pass.</summary>
+    /// <summary>
+    /// Pauses the next read after it has fetched its result. Reads of FusionCache's own keys, which begin with two underscores, are not paused.
+    /// </summary>
     public Pause PauseNextRead() => _nextRead = new Pause();
 
-    /// <summary>The write takes effect after the pause.</summary>
+    /// <summary>Pauses the next write before it takes effect.</summary>
     public Pause PauseNextWrite() => _nextWrite = new Pause();
 
-    /// <summary>The removal takes effect before the pause.</summary>
+    /// <summary>Pauses the next removal after it has taken effect.</summary>
     public Pause PauseNextRemoval() => _nextRemoval = new Pause();
 
     public byte[]? Get(string key) => _values.GetValueOrDefault(key);

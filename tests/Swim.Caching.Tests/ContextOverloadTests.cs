@@ -105,7 +105,7 @@ public sealed class ContextOverloadTests
         await second.AppliesAsync(2);
     }
 
-    /// <summary>The base class does not do that, so this shows that the call has reached the overload of Microsoft's cache.</summary>
+    /// <summary>The base class does not copy the value, so a copy shows that the call has reached the overload of Microsoft's cache.</summary>
     [Fact]
     public async Task A_value_of_the_second_level_is_copied_into_the_memory_where_the_call_is_passed_on()
     {

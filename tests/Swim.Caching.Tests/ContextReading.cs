@@ -28,7 +28,7 @@ internal static class ContextReading
             "The test needs .NET 11, on which .ci/net11 runs it."
         );
 
-    /// <summary>The tag of the entry is the first letter of its key.</summary>
+    /// <summary>Reads a key by the overload with a context. The tag of the entry is the first letter of its key.</summary>
     public static Task<T> GetWithContextAsync<T>(
         this HybridCache cache,
         string key,

@@ -32,7 +32,10 @@ public sealed class JoinedLoadTests
                 .AsTask();
     }
 
-    /// <summary>Microsoft's cache writes an event between joining a load and looking at its result. This acts on those of its own thread.</summary>
+    /// <summary>
+    /// Calls <c>joined</c> when a read on the creating thread has joined a running load, and has not yet looked at the result. Microsoft's cache writes an
+    /// event at that point.
+    /// </summary>
     private sealed class JoinListener(Action joined) : EventListener
     {
         private readonly int _thread = Environment.CurrentManagedThreadId;

@@ -50,7 +50,7 @@ public sealed class MemoryClockTests
 
         Assert.Equal("first", value);
 
-        // A read that skips the memory leaves its reading unused, and the load may then take any time.
+        // A read that skips the memory leaves its cached clock reading unused, and the load may then take any time.
         static ValueTask<string> LoadForLong(CancellationToken stop)
         {
             ReadingThread.Current.Begin(TimeProvider.System, LongAgo.UtcTicks);

@@ -24,7 +24,7 @@ public sealed class MetricsTests
         ];
         Assert.Equal([3, 0, 0], counters.Select(name => first.Sum(name)));
 
-        // This follows the counts of the first, which may still repeat its catch-up (R21.4), and would then get the removal twice.
+        // This removal comes after the check above, because the first instance may still repeat its catch-up (R21.4) and get the removal twice.
         await second.Cache.ChangeAsync("b");
         await first.AppliesAsync(1);
         Assert.Equal([1, 3, 1], counters.Select(name => second.Sum(name)));

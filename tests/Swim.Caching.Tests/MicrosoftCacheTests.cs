@@ -244,7 +244,7 @@ public sealed class MicrosoftCacheTests : IDisposable
         public void Dispose() => _inner.Dispose();
     }
 
-    /// <summary>Its reads are not async, so they mark the flow of their caller.</summary>
+    /// <summary>A second level that writes the key of each read to <c>Flow</c>. The caller sees that value, because the method is not async.</summary>
     private sealed class MarkingLevel : SharedLevel, IDistributedCache
     {
         public new Task<byte[]?> GetAsync(string key, CancellationToken token)

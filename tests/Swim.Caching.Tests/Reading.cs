@@ -3,11 +3,11 @@ namespace Swim.Caching.Tests;
 /// <summary>Reads of a cache. The tag of each entry is the first letter of its key.</summary>
 internal static class Reading
 {
-    /// <summary>Returns the cached value, or else caches this one.</summary>
+    /// <summary>Returns the cached value, or else caches and returns <paramref name="value"/>.</summary>
     public static Task<string> GetAsync(this HybridCache cache, string key, string value) =>
         cache.GetAsync(key, () => Task.FromResult(value)).Within($"{key} is read");
 
-    /// <summary>It passes no token, so the cache has done all that it can without waiting when this returns.</summary>
+    /// <summary>Returns the cached value, or else loads it. The call passes no token, so on return the cache has done all that needs no waiting.</summary>
     public static Task<string> GetAsync(this HybridCache cache, string key, Func<Task<string>> load) =>
         ContextReading.IsForAllReads
             ? cache.GetWithContextAsync(key, _ => load())

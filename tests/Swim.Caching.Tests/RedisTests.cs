@@ -73,7 +73,7 @@ public sealed class RedisTests : IAsyncLifetime
         Assert.Equal(0, second.Sum("swim.cache.clearings"));
     }
 
-    /// <summary>The pauses are those of the users who are played, and no result depends on their length.</summary>
+    /// <summary>The delays only imitate users, and no result depends on their length.</summary>
     [Theory]
     [InlineData("key")]
     [InlineData("set")]

@@ -291,7 +291,7 @@ public sealed class SecondLevelTests
         await using var first = await Instance.StartAsync(null, setup);
         await using var second = await Instance.StartAsync(first, setup);
 
-        // The value is set, because a repair would take a loaded one out of that level for a few seconds.
+        // The test sets the value, because a repair would remove a loaded value from the second level for a few seconds.
         await second.Cache.SetAsync("a1", "old", cancellationToken: Deadline.Token);
         Assert.Equal("old", await second.GetAsync("a1", "new"));
 
@@ -302,10 +302,12 @@ public sealed class SecondLevelTests
     private Task<Instance> StartAsync(Instance? seed = null) =>
         Instance.StartAsync(seed, new() { Shared = _shared });
 
-    /// <summary>Without the test's synchronization context, all that has waited continues before this completes.</summary>
+    /// <summary>Releases the held operations outside the test's synchronization context, so that they continue before the returned task completes.</summary>
     private Task ReleaseAsync() => Task.Run(_release.SetResult);
 
-    /// <summary>Lets an old value of <c>a1</c> reach the second level after its removal. The repair waits for the result.</summary>
+    /// <summary>
+    /// Lets an old value of <c>a1</c> reach the second level after its removal. The repair waits until the caller completes the returned source.
+    /// </summary>
     private async Task<TaskCompletionSource> OvertakeWriteAsync(Instance remover, Instance writer)
     {
         _shared.HoldWrites("a1", _release.Task);

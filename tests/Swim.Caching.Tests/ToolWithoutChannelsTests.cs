@@ -22,7 +22,7 @@ public sealed class ToolWithoutChannelsTests
         await service.LoadsAsync("a1", "new");
     }
 
-    /// <summary>A member learns of another one before it learns from that one's tags that it has the cache.</summary>
+    /// <summary>A member learns of a peer before the peer's tags show that the peer has the cache.</summary>
     [Fact]
     public async Task A_change_at_any_moment_of_the_join_keeps_the_removal()
     {
@@ -78,7 +78,7 @@ public sealed class ToolWithoutChannelsTests
         await tool.Cache.ChangeAsync("key");
         await tool.Cluster.WaitUntilActiveAsync(Deadline.Token);
 
-        // The member takes this request after the turn in which it became Active. Only that turn can have ended the wait.
+        // The member handles this request after the turn in which it became Active. Only that turn can have ended the wait.
         await tool.Cluster.PublishAsync("later", "", Deadline.Token);
         Assert.False(tool.Cluster.WaitWhileJoiningAsync(Deadline.Token).IsCompleted);
 
@@ -114,7 +114,7 @@ public sealed class ToolWithoutChannelsTests
         await service.LoadsAsync("a1", "newer");
     }
 
-    /// <summary>A broadcast handler runs in the loop of its member, so this one holds up all operations until it is ended.</summary>
+    /// <summary>A broadcast handler that blocks the loop of its member, and so all operations, until the test releases the handler.</summary>
     private sealed class BusyMember : IBroadcastHandler<NodeIdentity, BusyMember.Key>, IDisposable
     {
         private readonly TaskCompletionSource _begun = new(

@@ -53,7 +53,7 @@ public sealed class WaitingTests
         var removing = remover.Cache.ChangeAsync(how).AsTask();
         await other.AppliesAsync(1);
 
-        // No event shows that it keeps waiting. A slow machine can only hide a fault here, and cannot fail the test.
+        // No event shows that the removal keeps waiting. A slow machine can only hide a fault here, and cannot fail the test.
         await Assert.ThrowsAsync<TimeoutException>(() =>
             removing.WaitAsync(TimeSpan.FromMilliseconds(200), Deadline.Token)
         );

@@ -4,7 +4,7 @@ namespace Swim.Caching.Tests.Simulated;
 /// <param name="maxStale">The documented bound, in seconds.</param>
 internal sealed class CacheHistory(double maxStale)
 {
-    // A catch-up repeats the removals of this long before the memory was last complete.
+    // How far a catch-up reaches back: it also repeats the removals of these seconds before the memory last had all removals.
     private const double RepeatSeconds = 5;
 
     private readonly Dictionary<string, List<Change>> _changes = [];
@@ -23,7 +23,7 @@ internal sealed class CacheHistory(double maxStale)
         return ChangesOf(key)[^1];
     }
 
-    /// <summary>Notes a load. Without the time of its begin, the entry need not last.</summary>
+    /// <summary>Records a load. If <paramref name="beganAt"/> is null, the cache may drop the entry at any time.</summary>
     public void Loaded(object instance, string key, double? beganAt) => _loadedAt[(instance, key)] = beganAt;
 
     public void Hit(object instance, string key, int value, double time)

@@ -5,7 +5,7 @@ namespace Swim.Caching.Tests.Simulated;
 /// <summary>R21.1 to R21.5, R21.8: instances read, load slowly and change values. <see cref="CacheHistory"/> judges each hit and each miss.</summary>
 internal sealed class CacheWorkload : Workload
 {
-    // An instance that is heard again is trusted within this time.
+    // The longest time until caches keep their entries again after a silent instance has returned.
     private const double ReturnSeconds = 12;
 
     private readonly ClusterCacheOptions _options;
@@ -38,7 +38,9 @@ internal sealed class CacheWorkload : Workload
 
     private double MaxStale => _options.MaxStaleTime.TotalSeconds;
 
-    /// <summary>From this time on, entries last again. A single fault has its row in the table of failures in <c>docs/caching.md</c>.</summary>
+    /// <summary>
+    /// The time from which caches must keep their entries again. For a single fault, it follows the table of failures in <c>docs/caching.md</c>.
+    /// </summary>
     private double TrustedAt =>
         Run.OnlyFault switch
         {
@@ -72,7 +74,7 @@ internal sealed class CacheWorkload : Workload
 
     public override void RunTool(VirtualProcess tool) => Write(_caches[tool]);
 
-    /// <summary>The signs of an end are uncertain at first, so a removal comes at that moment.</summary>
+    /// <summary>Changes a value right after a crash, when the other instances are not yet sure that the process has ended.</summary>
     public override void Ended(VirtualProcess process)
     {
         if (!process.IsStopping && Fleet.Serving is [var writer, ..] && MayChange(_caches[writer]))
@@ -152,7 +154,7 @@ internal sealed class CacheWorkload : Workload
         return throws ? throw new HandlerFaultException() : hanging.Task;
     }
 
-    /// <summary>R21.8: a handler is also late while it gets no thread.</summary>
+    /// <summary>R21.8: returns until when the handler of a cache may be late, because of its own faults or because it got no thread.</summary>
     private double HandlerTroubleEnd(VirtualCache cache) =>
         _handlerFaults
             .Where(fault => fault.Cache == cache)
@@ -163,11 +165,16 @@ internal sealed class CacheWorkload : Workload
     private int CountSilentAt(VirtualProcess process) =>
         Fleet.All.Count(one => process.Member.Snapshot.StandingOf(one.Identity) == Standing.Silent);
 
-    /// <summary>Whether a fault is a crash whose signs all instances take. An instance that starts before the detection never sees them.</summary>
+    /// <summary>
+    /// Whether all instances recognize a fault as a crash. They do not if the machine restarts before the crash is detected, or if they are strict.
+    /// </summary>
     private bool IsSeen(InjectedFault fault) =>
         fault is { Harm: Harm.Crash, Seconds: > 10 } && !Run.Scenario.IsStrict;
 
-    /// <summary>With a witness the changes come in bursts, because an instance trusts its memory only while the unheard ones change nothing.</summary>
+    /// <summary>
+    /// Whether an instance may change a value now. With a witness the changes come in bursts, because an instance trusts its memory only while the
+    /// instances that it cannot hear change nothing.
+    /// </summary>
     private bool MayChange(VirtualCache cache) =>
         Cluster.Database is not { } database || (database.Serves(cache.Machine) && Now % 30 < 6);
 
@@ -272,7 +279,10 @@ internal sealed class CacheWorkload : Workload
         bool IsKnown(object reader) => known.Contains(((VirtualCache)reader).Process.Identity);
     }
 
-    /// <summary>R20.7: the bound counts from the news of a new writer, which takes up to a second. R17.9: a writer that stops may miss a new reader.</summary>
+    /// <summary>
+    /// Whether the writer and the reader may not know each other. R20.7: the bound counts from the news of a new writer, which takes up to a second.
+    /// R17.9: a writer that stops may miss a new reader.
+    /// </summary>
     private bool MayBeUnmet(VirtualCache writer, VirtualCache reader, double removedAt) =>
         Now < writer.Process.StartedAt + 1 + MaxStale
         || Fleet.MayMissNewcomer(writer.Process, reader.Process, removedAt);

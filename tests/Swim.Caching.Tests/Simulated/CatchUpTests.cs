@@ -35,7 +35,7 @@ public sealed class CatchUpTests : CacheTest
         remover.Memory.Remove(Price);
         Cluster.Run(1);
 
-        // Without TCP the sync needs seconds anyway, and a short loss of packets delays it beyond the member's patience.
+        // Without TCP the sync needs seconds anyway, and a short loss of packets delays it until the member has stopped waiting for it.
         Cluster.Split(newcomer.Machine);
         Cluster.Run(2.5);
         Assert.True(newcomer.IsReady);

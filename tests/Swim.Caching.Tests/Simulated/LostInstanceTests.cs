@@ -109,7 +109,7 @@ public sealed class LostInstanceTests : CacheTest
         Assert.InRange(caches[0].Clearings.Count, 2, 4);
     }
 
-    /// <summary>A lost machine refuses no connection, so it looks like a partition.</summary>
+    /// <summary>Cuts the machines off, because a lost machine refuses no connection and so looks like a partition.</summary>
     private void Lose(params VirtualCache[] lost) => Cluster.Split([.. lost.Select(cache => cache.Machine)]);
 
     [Fact]

@@ -86,7 +86,9 @@ public sealed class MissingMetadataTests : CacheTest
     private VirtualCache StartBeside(VirtualMachine seed) =>
         Start(VirtualCluster.Defaults with { Seeds = [seed.Seed] });
 
-    /// <summary>Without TCP the sync needs seconds anyway, and a short loss of packets delays it beyond the member's patience.</summary>
+    /// <summary>
+    /// Drops the newcomer's packets briefly. Without TCP the first sync needs seconds anyway, so the member stops waiting before that sync ends.
+    /// </summary>
     private void InterruptJoin(VirtualCache newcomer, double seconds = 3)
     {
         Cluster.Run(0.5);

@@ -3,7 +3,7 @@ using Swim.Caching;
 
 namespace Swim.Caching.Tests.Simulated;
 
-/// <summary>An instance of a service with a cluster memory cache. It keeps what is done to the memory.</summary>
+/// <summary>An instance of a service with a cluster memory cache. It records the clearings and expiries of its memory.</summary>
 internal sealed class VirtualCache : ILocalCache
 {
     public const string Topic = "memory-cache.default";
@@ -36,7 +36,7 @@ internal sealed class VirtualCache : ILocalCache
     /// <summary>The application's own cache (R21.8), if the instance has that in place of the cluster memory cache.</summary>
     public VirtualOwnCache? Own { get; private set; }
 
-    /// <summary>The clearings that have dropped entries. It also counts as one when the key <c>stays</c> expires by itself.</summary>
+    /// <summary>The clearings that have dropped entries. An expiry of the key <c>stays</c> also counts as a clearing.</summary>
     public List<ClearReason> Clearings { get; } = [];
 
     /// <summary>False for a cache that can only be cleared, as one with a second level.</summary>
@@ -48,7 +48,7 @@ internal sealed class VirtualCache : ILocalCache
     /// <summary>The age of the last confirmation that the backplane has reported to the cache.</summary>
     public TimeSpan? ConfirmedAge { get; private set; }
 
-    /// <summary>The events that it has published.</summary>
+    /// <summary>The events that this instance has published.</summary>
     public IEnumerable<ClusterEvent> SentEvents =>
         Process.Published.Where(one => one.Name == Topic && one.Publisher == Snapshot.Identity);
 
@@ -71,7 +71,7 @@ internal sealed class VirtualCache : ILocalCache
 
     public override string ToString() => $"instance {Process}";
 
-    /// <summary>The cached value, or else this one, which is then cached.</summary>
+    /// <summary>Returns the cached value, or else caches and returns <paramref name="loaded"/>.</summary>
     public int Get(string key, int loaded) => Memory.GetOrCreate(key, _ => loaded);
 
     /// <summary>Begins a load in a flow of its own, as another request would. Later reads of the test would otherwise count as part of it.</summary>
@@ -122,7 +122,7 @@ internal sealed class VirtualCache : ILocalCache
 
     void ILocalCache.Confirmed(TimeSpan age) => ConfirmedAge = age;
 
-    /// <summary>Runs code of the process later, but not while that is paused, nor after its end.</summary>
+    /// <summary>Runs code of the process later, but not while the process is paused, nor after its end.</summary>
     public void Later(Action action, double seconds) =>
         Process.Cluster.After(
             seconds,

@@ -60,7 +60,7 @@ internal sealed class VirtualOwnCache(MemoryCache memory, ISwimInvalidationPubli
         }
     }
 
-    /// <summary>The callback of an active token would run on the real thread pool.</summary>
+    /// <summary>A change token that must be polled, because the callback of an active token would run on the real thread pool.</summary>
     private sealed class PolledToken(CancellationToken token) : IChangeToken
     {
         public bool HasChanged => token.IsCancellationRequested;

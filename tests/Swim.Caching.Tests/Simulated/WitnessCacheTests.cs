@@ -93,7 +93,7 @@ public sealed class WitnessCacheTests : CacheTest
         Read(170);
         Assert.All(all[1..], one => Assert.True(one.Has(Price), ClearingsOf(one)));
 
-        // A short outage of the database does not make it give up either.
+        // A short outage of the database does not end the majority's wait either.
         _database.IsDown = true;
         Read(15);
         _database.Heal();
