@@ -19,7 +19,9 @@ public sealed class ModuleInitializerTests
         Assert.Null(context.BlockedAt);
     }
 
-    /// <summary>Before it gives the library an assembly, it lets another thread load one.</summary>
+    /// <summary>
+    /// A load context that lets another thread load an assembly before each of the library's loads, and records where that thread was blocked.
+    /// </summary>
     private sealed class InterruptingContext() : AssemblyLoadContext(isCollectible: true)
     {
         public int Interruptions { get; private set; }

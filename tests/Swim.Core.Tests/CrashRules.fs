@@ -16,7 +16,7 @@ let private endPeriod (core: CheckedMember) = core.Fire(ProbeRandomMember core.S
 let private nackFrom (helper: TestId) (core: CheckedMember) =
     core.Step(Given.from helper (Message.nack core.State.Probe.Number)) |> ignore
 
-/// The probe in progress fails with the Nacks of so many helpers.
+/// Lets the probe in progress fail, after `nacks` of its helpers have sent a Nack.
 let private fail nacks (core: CheckedMember) =
     for helper in List.truncate nacks core.State.Probe.Helpers do
         nackFrom helper core

@@ -18,7 +18,7 @@ let private forgetting config (records: MemberRecord<TestId> list) =
     Expect.equal core.State.Tombstones.Count records.Length "forgotten"
     core
 
-/// The tombstones that member 2 cannot rise above, one for each order of records.
+/// Cores with a tombstone that member 2 cannot refute, one core for each order of records.
 let private buried () =
     [
         forgetting Given.final [ Given.down 2 ]

@@ -25,7 +25,7 @@ let private isTaken (effects: Effect<TestId> list) = not (delivered effects).IsE
 let private takes (core: CheckedMember) (change: StateChange) (key: string) (text: string) =
     isTaken (core.Step(ChangeState(change, state key text)))
 
-/// How many of twenty new keys a member takes.
+/// Returns how many of twenty new keys a member accepts.
 let private countTaken (core: CheckedMember) (change: StateChange) (prefix: string) (text: string) =
     [ 1..20 ]
     |> List.filter (fun number -> takes core change $"{prefix}{number}" text)

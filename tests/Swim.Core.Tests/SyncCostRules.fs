@@ -19,7 +19,7 @@ let private give (core: CheckedMember) (numbers: int list) =
 
         core.Step(ChangeState(StateChange.Restate, state)) |> ignore
 
-/// Two members of which the first lacks so many keys.
+/// Returns two members, of which the first lacks `count` keys.
 let private lacking (count: int) =
     let one, other = pair ()
     give one [ count + 1 .. Keys ]

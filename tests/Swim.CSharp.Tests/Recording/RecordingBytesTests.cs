@@ -114,7 +114,7 @@ public sealed class RecordingBytesTests
         );
     }
 
-    /// <summary>R12.15 came after that release, and would readmit the sender of the Feed.</summary>
+    /// <summary>R12.15 is newer than the release that wrote version 5, and would readmit the sender of the Feed.</summary>
     [Fact]
     public void Version_5_replays_without_the_readmission_of_forgotten_members()
     {

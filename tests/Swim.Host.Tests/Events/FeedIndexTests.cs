@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace Swim.Host.Tests.Events;
 
 /// <summary>
-/// Which readers an item costs work. A reader has no filter of its own, and its queue is full here, so each visit shows as a lost item.
+/// An item visits only the readers whose key or prefix matches. A reader has no filter of its own, and its queue is full here, so each visit shows as a
+/// lost item.
 /// </summary>
 public sealed class FeedIndexTests
 {

@@ -1,6 +1,8 @@
 namespace Swim.Host.Tests.Golden;
 
-/// <summary>The notice that refuses an unknown key (R18.3), as release 0.1.0-alpha.0.1233 writes and reads it.</summary>
+/// <summary>
+/// The reply that refuses a packet with an unknown key (R18.3), as release 0.1.0-alpha.0.1233 writes and reads it. The tests call it a notice.
+/// </summary>
 public sealed class NoticeBytesTests
 {
     // The tag of the cluster, the kind of a notice, and the reason.

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host.Tests.Hosting;
 
-/// <summary>A program may keep names and formats of its own in the section Swim, because the first release left it alone.</summary>
+/// <summary>A program may keep its own names and formats in the configuration section Swim, because the first release did not read that section.</summary>
 public sealed class OwnSettingsTests : IDisposable
 {
     private const string Key = "Gx6yw8pgqsjtl7UrJA7h6EabiIDzxwng3GwoBGfeeno=";

@@ -156,7 +156,9 @@ public sealed class ServicePartTests : NodeTests
         return host;
     }
 
-    /// <summary>The start creates the pages right after the node, so this reads the member in between.</summary>
+    /// <summary>
+    /// A page whose constructor reads the member's identity. The host creates pages right after the node, so the read happens during the start.
+    /// </summary>
     private sealed class IdentityPage(ISwimCluster cluster) : IDashboardPage
     {
         public NodeIdentity Identity { get; } = cluster.Identity;

@@ -48,7 +48,7 @@ public sealed class SettingsSchemaTests
                 Assert.Equal(Enum.GetNames(option.PropertyType), choices);
             }
 
-            // To write the default of Encryption asks for keys, so an editor must not propose it.
+            // Setting Encryption explicitly, even to its default, requires keys. So an editor must not propose that default.
             if (initial is string or ValueType && name != nameof(SwimOptions.Encryption))
             {
                 var json = $$"""{ "{{name}}": {{setting["default"]?.ToJsonString() ?? "[1]"}} }""";

@@ -1,6 +1,9 @@
 namespace Swim.Host.Tests.Messaging;
 
-/// <summary>R20.2 and R20.14: the transitions and invariants of a channel's dials, trials and warnings, without a messenger.</summary>
+/// <summary>
+/// R20.2 and R20.14: the transitions and invariants of a channel's dials, trials and warnings, without a messenger. A trial is a second connection that is
+/// attempted beside the current one.
+/// </summary>
 public sealed class DialStateTests
 {
     private const long Millisecond = TimeSpan.TicksPerMillisecond;

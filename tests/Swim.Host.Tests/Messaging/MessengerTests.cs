@@ -11,7 +11,7 @@ internal sealed partial class ShopJson : JsonSerializerContext;
 /// <summary>Messages between nodes with real sockets.</summary>
 public sealed class MessengerTests : NodeTests
 {
-    /// <summary>On a busy machine a healthy subscriber can stand still for longer than a publisher waits by default.</summary>
+    /// <summary>Options with long timeouts, because on a busy machine a healthy subscriber can stall for longer than a publisher waits by default.</summary>
     internal static MessagingOptions Patient { get; } =
         new()
         {
@@ -357,7 +357,7 @@ public sealed class MessengerTests : NodeTests
         using var scope = ((NodeMessenger)sender.Messenger).Driver.Enter();
         sender.Messenger.GetReceivers("topic");
 
-        // The member's loop takes requests in order, so it has activated the messenger when this one is done.
+        // The member's loop handles requests in order, so it has activated the messenger when this request is done.
         Assert.True(sender.UpdateTagsAsync(new Dictionary<string, string>()).Wait(Deadline.Generous));
 
         // A thread must not hold the locks of two messengers.

@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Messaging;
 
-/// <summary>R20.11: the transitions and invariants of the signs of an end, without a messenger.</summary>
+/// <summary>R20.11: the transitions and invariants of the evidence that a peer's process has ended, without a messenger.</summary>
 public sealed class PeerEndStateTests
 {
     private static readonly NodeIdentity Other = new(new(IPAddress.Loopback, 7946), 1);

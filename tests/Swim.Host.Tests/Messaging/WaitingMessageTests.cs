@@ -5,7 +5,7 @@ public sealed class WaitingMessageTests : ChannelTest
 {
     private const int Large = 64 * Kilobyte;
 
-    // No timeout may end a wait, because it would hide a wait that nothing else ends.
+    // These options have long timeouts, because a timeout would hide a wait that nothing else ends.
     private static SwimNodeOptions Patient =>
         Small with
         {

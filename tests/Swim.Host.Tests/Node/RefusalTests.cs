@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Node;
 
-/// <summary>What a member refuses leaves it as it was.</summary>
+/// <summary>A refused call leaves the member unchanged.</summary>
 public sealed class RefusalTests
 {
     private readonly VirtualCluster _cluster = new();

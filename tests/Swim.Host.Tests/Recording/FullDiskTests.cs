@@ -63,7 +63,7 @@ public sealed class FullDiskTests : NodeTests
         return (node, disk);
     }
 
-    /// <summary>While it is full it takes a part of each write, as a real one can.</summary>
+    /// <summary>A disk that writes only a part of each write while it is full, as a real disk can.</summary>
     private sealed class SmallDisk(string path)
         : FileStream(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0)
     {

@@ -17,7 +17,7 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         var hosts = Enumerable.Range(0, 5).Select(_ => Create()).ToList();
         var actedAlone = await Task.WhenAll(hosts.Select(host => Task.Run(() => ActsAloneAsync(host))));
 
-        // The first one may, if a busy machine holds up all the others for long enough.
+        // The first instance may act alone, if a busy machine holds up all the others for long enough.
         Assert.InRange(actedAlone.Count(alone => alone), 0, 1);
 
         foreach (var host in hosts)
@@ -191,7 +191,7 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         options.RenewPeriod = TimeSpan.FromMilliseconds(100);
     }
 
-    /// <summary>The statement of the page, for teams whose applications may not create tables.</summary>
+    /// <summary>Returns the manual's SQL statement that creates the table, for teams whose applications may not create tables.</summary>
     private protected string DocumentedTable() =>
         RepositoryFiles
             .Read("docs", "witness.md")

@@ -236,7 +236,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
 
         public bool IsDown { get; set; }
 
-        /// <summary>A refusal blocks until this is set, as a driver does that ignores its token.</summary>
+        /// <summary>A refused open blocks until this event is set, as with a database driver that ignores its cancellation token.</summary>
         public ManualResetEventSlim? Gate { get; init; }
 
         public int Refusals => _refusals;

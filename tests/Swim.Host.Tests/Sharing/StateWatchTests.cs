@@ -116,7 +116,7 @@ public sealed class StateWatchTests : NodeTests
         Assert.Empty(watch.ReadNext(queue));
     }
 
-    /// <summary>The state of another node stands for one that has forgotten the removal of a key.</summary>
+    /// <summary>The state of a second node stands in for a state that has forgotten the removal of a key.</summary>
     [Fact]
     public async Task A_reader_that_is_far_behind_learns_that_a_key_is_gone_although_the_state_has_forgotten_it()
     {

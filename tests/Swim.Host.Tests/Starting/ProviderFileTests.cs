@@ -18,7 +18,7 @@ public sealed class ProviderFileTests : IDisposable
         Assert.Equal([_key], provider.GetKeys());
     }
 
-    /// <summary>The line may be a key with a typing error, and the message goes to the log.</summary>
+    /// <summary>The error must not quote the line, because the line may be a mistyped key and the message goes to the log.</summary>
     [Fact]
     public void A_line_that_is_no_key_is_named_by_its_number_and_not_by_its_text()
     {

@@ -2,7 +2,9 @@ namespace Swim.Host.Tests.Support;
 
 internal static class ClosedPort
 {
-    /// <summary>The machine refuses datagrams of others to a connected socket, and no member of another test can get its port.</summary>
+    /// <summary>
+    /// Reserves a UDP port that looks closed. The machine refuses datagrams of others to a connected socket, and no other test can get the port.
+    /// </summary>
     public static Socket Reserve()
     {
         var socket = NodeSockets.Listen(new IPEndPoint(IPAddress.Loopback, 0), SocketType.Dgram);

@@ -2,7 +2,7 @@ namespace Swim.Host.Tests.Support;
 
 internal static class CutStreams
 {
-    /// <summary>Cuts only the TCP of a member off, or ends that.</summary>
+    /// <summary>Blocks or unblocks only the TCP of a member.</summary>
     public static void CutOff(this StreamTransport streams, bool isCutOff)
     {
         streams.Network ??= new TestNetwork(new IPEndPoint(IPAddress.Loopback, 0), new TestTraffic());

@@ -3,7 +3,7 @@ namespace Swim.Host.Tests.Support;
 /// <summary>Blocks every thread that the pool may have, until it is disposed. The test must neither await nor share its process meanwhile.</summary>
 internal sealed class StarvedPool : IDisposable
 {
-    // The pool would make up for a thread that waits for a task.
+    // The threads wait for this monitor, because the pool would add a thread for each thread that waits for a task.
     private readonly object _gate = new();
     private readonly int _most;
     private readonly int _ports;

@@ -20,7 +20,7 @@ public sealed class DriverLockTests
             driver.Shared.DueAt = driver.ReadTicks() + Wait.Ticks;
             driver.Enter().Dispose();
 
-            // This clock rings its timers on the thread that advances it.
+            // This clock runs its timers on the thread that advances it.
             var timer = new Thread(() => _clock.Advance(Wait));
 
             using (driver.Enter())

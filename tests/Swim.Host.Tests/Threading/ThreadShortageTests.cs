@@ -86,7 +86,7 @@ public sealed class ThreadShortageTests : NodeTests
             timers[1].Change(TimeSpan.FromMilliseconds(1), default);
             timers[0].Change(TimeSpan.FromMilliseconds(40), default);
 
-            // The timer is disposed when its ring is queued already.
+            // The timer is disposed when its callback is already queued.
             var posted = new ManualResetEventSlim();
             using var later = new SerialQueue().CreateTimer(TimeProvider.System, posted.Set);
             later.Change(TimeSpan.FromMilliseconds(2), default);

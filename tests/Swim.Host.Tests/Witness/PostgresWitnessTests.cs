@@ -126,7 +126,9 @@ public sealed class PostgresWitnessTests : WitnessDatabaseCases, IClassFixture<P
         return builder.Build();
     }
 
-    /// <summary>The server trusts all users at first, and reads its rules again some time after it is told to.</summary>
+    /// <summary>
+    /// Makes the server demand a password, and waits until it does. The server trusts all users at first, and reloads its rules with a delay.
+    /// </summary>
     private async Task DemandPasswordAsync(string withoutPassword)
     {
         await using var show = Source.CreateCommand("SHOW hba_file");

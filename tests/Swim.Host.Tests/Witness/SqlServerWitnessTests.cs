@@ -34,7 +34,7 @@ public sealed class SqlServerFixture : IAsyncLifetime
     {
         if (_isCreated)
         {
-            // The pools still have connections to it.
+            // The pools still have connections to the database.
             await ExecuteAsync(
                 $"ALTER DATABASE {_database} SET SINGLE_USER WITH ROLLBACK IMMEDIATE; DROP DATABASE {_database}"
             );
@@ -86,7 +86,7 @@ public sealed class SqlServerWitnessTests : WitnessDatabaseCases, IClassFixture<
         await Source.DisposeAsync();
     }
 
-    /// <summary>SQL Server refuses <c>KILL</c> within a transaction.</summary>
+    /// <summary>Runs a statement outside a transaction, because SQL Server refuses <c>KILL</c> within one.</summary>
     private protected override void Execute(string sql)
     {
         using var command = Source.CreateCommand(sql);

@@ -30,7 +30,7 @@ internal sealed class LoadBoard : Extension
         _instruments.Boards.Add(_tags, this);
     }
 
-    /// <summary>Is over when this instance has heard all others. Any thread may use it.</summary>
+    /// <summary>The wait that ends when this instance has heard from all others. Any thread may use it.</summary>
     public StartupWait Start { get; }
 
     /// <summary>The sum of the loads of the other instances. Any thread may read it.</summary>
@@ -51,7 +51,7 @@ internal sealed class LoadBoard : Extension
         return driver;
     }
 
-    /// <summary>The caller must hold the driver's lock, which <c>driver.Enter()</c> takes.</summary>
+    /// <summary>Returns the load of an instance, or null if it is unknown. The caller must hold the driver's lock, which <c>driver.Enter()</c> takes.</summary>
     public byte? LoadOf(NodeIdentity instance) => _others.Find(instance)?.Load;
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members) => Update();

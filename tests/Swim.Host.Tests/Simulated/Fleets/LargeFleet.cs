@@ -55,7 +55,7 @@ internal sealed class LargeFleet
         Serving.TrueForAll(one => one.Member.Snapshot.Members.Count == Serving.Count - 1)
         && Serving.TrueForAll(one => KnowsAll(one.Member.Snapshot));
 
-    /// <summary>Starts so many members at even intervals within this time.</summary>
+    /// <summary>Starts <paramref name="count"/> members at even intervals within <paramref name="seconds"/>.</summary>
     public void Start(int count, double seconds)
     {
         for (var started = 0; started < count; started++)
@@ -73,7 +73,7 @@ internal sealed class LargeFleet
         return taken;
     }
 
-    /// <summary>Cuts so many members off from the others for a time. A Down across the cut is not false until the next change.</summary>
+    /// <summary>Cuts random members off from the others for a time. Until the next change, a Down across the cut does not count as a false Down.</summary>
     public void Split(int count, double seconds)
     {
         _apart = [.. Draw(count)];

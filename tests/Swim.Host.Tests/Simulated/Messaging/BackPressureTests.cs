@@ -112,7 +112,7 @@ public sealed class BackPressureTests : ChannelTest
         var (from, _, subscription) = Pair(waits ? Paced : Small);
         subscription.IsReading = false;
 
-        // It needs longer than SendTimeout for half of its queue.
+        // The subscriber needs longer than SendTimeout to read half of its queue.
         for (var read = 1; read <= 60; read++)
         {
             Cluster.After(read * 2, subscription.ReadOne);

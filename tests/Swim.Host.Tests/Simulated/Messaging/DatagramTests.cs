@@ -41,7 +41,7 @@ public sealed class DatagramTests : ChannelTest
         Assert.Equal(payloads, subscription.Read.Select(message => message.Payload.ToArray()));
         Assert.InRange(longest, 0, packetSize + Envelope.MaxAdded);
 
-        // One connection has carried all, so the order is not the work of a Resume.
+        // One connection has carried all messages, so no Resume can have restored their order.
         Assert.Single(
             _segments
                 .Where(one => !one.Segment.Bytes.IsEmpty && one.Segment.Number > 20)

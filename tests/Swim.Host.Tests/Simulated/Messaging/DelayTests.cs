@@ -121,7 +121,7 @@ public sealed class DelayTests : ChannelTest
         Assert.True(hasStopped);
     }
 
-    /// <summary>The heartbeats of the first seconds let both ends measure the round trip.</summary>
+    /// <summary>Starts a pair without TCP, and waits until the first heartbeats have let both ends measure the round trip.</summary>
     private (VirtualMachine From, VirtualMachine To, VirtualSubscription Subscription) PairWithoutTcp(
         double moment
     )

@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>All messages that members were asked to send, against which it checks what a subscription has read.</summary>
+/// <summary>
+/// Records all messages that members were asked to send, and checks what a subscription has read against them. A mark tells a subscription that messages
+/// are missing, or that their sender is gone.
+/// </summary>
 internal sealed class MessageHistory
 {
     private readonly List<Entry> _entries = [];
@@ -23,7 +26,7 @@ internal sealed class MessageHistory
         return payload;
     }
 
-    /// <summary>Sends a message with the next number, and returns that. A publish has no receiver.</summary>
+    /// <summary>Sends a message with the next number, and returns that number. The receiver is null for a publish.</summary>
     public int Add(
         Func<NodeIdentity> sender,
         string name,
@@ -47,10 +50,10 @@ internal sealed class MessageHistory
     }
 
     /// <param name="receiver">The process of the subscription.</param>
-    /// <param name="name">Its name.</param>
-    /// <param name="read">What it has read.</param>
-    /// <param name="readyAt">From when on it is promised every message.</param>
-    /// <param name="isComplete">Whether it has had the time to read all.</param>
+    /// <param name="name">The name of the subscription.</param>
+    /// <param name="read">What the subscription has read.</param>
+    /// <param name="readyAt">The time from which the subscription is promised every message.</param>
+    /// <param name="isComplete">Whether the subscription has had the time to read all messages.</param>
     public void Check(
         NodeIdentity receiver,
         string name,

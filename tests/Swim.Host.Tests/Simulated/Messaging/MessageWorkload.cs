@@ -31,7 +31,10 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
     private List<Service> Serving =>
         [.. Fleet.Running.Where(one => one.IsServing).Select(one => _services[one])];
 
-    /// <summary>Small buffers and a short memory make gaps frequent. Beside other features they would change what those promise.</summary>
+    /// <summary>
+    /// Whether the run uses small buffers and a short memory, which make gaps frequent. It does only without other features, because these settings would
+    /// change their guarantees.
+    /// </summary>
     private bool IsTight => Run.Workloads.Count == 1;
 
     public override void Prepare(VirtualMachine machine)
@@ -41,7 +44,7 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             return;
         }
 
-        // A run that breaks premise 1 anyway lets its members forget each other within a partition.
+        // If the run has long partitions anyway (which breaks premise 1), its members forget each other within a partition.
         var isForgetful = !Run.Promises(Guarantee.LossIsMarked);
         _history.ForgettableName = isForgetful ? Direct : null;
         machine.Options = machine.Options with
@@ -67,7 +70,7 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
             }
         };
 
-        // Some are known as publishers only from their first message on.
+        // Some members are known as publishers only from their first message on.
         if (Random.Next(2) == 0)
         {
             process.Messages.AddPublication(Topic);
@@ -87,7 +90,7 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
         var from = _services[Random.Draw(Fleet.Running.FindAll(one => one.IsAvailable))];
         var to = Random.Draw(serving).Identity;
 
-        // The sizes lie on both sides of a datagram and of a frame.
+        // The sizes lie above and below the limits of a datagram and of a frame.
         var size =
             Random.Next(40) == 0 && IsTight
                 ? 140_000
@@ -161,7 +164,7 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
 
     private int Seen(SwimMessageKind kind) => _history.Seen.GetValueOrDefault(kind);
 
-    /// <summary>Each channel works again, and without a delay.</summary>
+    /// <summary>Requires that each channel delivers again, and without a delay.</summary>
     private void RequireDelivery()
     {
         Assert.All(

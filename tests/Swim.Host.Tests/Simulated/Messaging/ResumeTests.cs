@@ -123,7 +123,7 @@ public sealed class ResumeTests : ChannelTest
     {
         var (from, to, subscription) = Pair();
 
-        // These arrive, but their acknowledgement does not.
+        // These messages arrive, but their acknowledgement does not.
         PublishInTurn(from, 1, 2);
         Cluster.Run(0.01);
         Cluster.Split(from);

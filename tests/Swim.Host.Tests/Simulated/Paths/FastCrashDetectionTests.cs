@@ -5,7 +5,7 @@ public sealed class FastCrashDetectionTests : PathTest
 {
     private const int ClosedPortEntry = 101;
 
-    // No suspicion is shorter, so a Down within this time has come from a closed port.
+    // The shortest suspicion, in seconds. A Down within this time must have come from a closed port.
     private const double ShortestSuspicion = 4;
 
     private static readonly SwimNodeOptions Fast = Defaults with { FastCrashDetection = true };

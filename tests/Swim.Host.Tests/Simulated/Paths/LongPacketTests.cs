@@ -25,7 +25,7 @@ public sealed class LongPacketTests : PathTest
         Assert.Contains("MTU", Assert.Single(next.Process.Log.Entries(TestLog.Hint)).Message);
     }
 
-    /// <summary>The tunnel lasts for one trial, whose long Ping is then lost as it can be by chance.</summary>
+    /// <summary>The tunnel exists only during one trial, which tests a path with a long Ping. That Ping is lost, as can also happen by chance.</summary>
     [Fact]
     public void R16_11_One_failed_trial_gives_no_hint()
     {

@@ -27,7 +27,7 @@ public sealed class WithoutDatagramsTests : PathTest
         var all = Form(3, how, isAtAll, hasKeys);
         Cluster.Network.Quality = Delayed(milliseconds: 15);
 
-        // The first has datagrams unless all lack them, and the last has none.
+        // UDP is blocked at the last member, and at the first member only if it is blocked at all members.
         foreach (var leaver in new[] { all[0], all[2] })
         {
             leaver.SetState($"{leaver.Number}", 1);

@@ -1,7 +1,8 @@
 namespace Swim.Host.Tests.Simulated.Sharing;
 
 /// <summary>
-/// All events of a run. Each must reach the members that were ready once, also after a short cut, and no member that is younger than the event.
+/// Records and checks all events of a run. Each event must reach the members that were ready exactly once, also after a short cut, and must reach no
+/// member that is younger than the event.
 /// </summary>
 internal sealed class EventHistory(FaultRun run)
 {
@@ -29,7 +30,9 @@ internal sealed class EventHistory(FaultRun run)
     /// <summary>How often the final check has found an event that was owed to a member in spite of a fault.</summary>
     public int OwedAfterCut { get; private set; }
 
-    /// <summary>No member that runs on time stores more events now. It keeps each for two minutes, and then one for each publisher (R17.2).</summary>
+    /// <summary>
+    /// The most events that a member without delays may store now. A member keeps each event for two minutes, and then one per publisher (R17.2).
+    /// </summary>
     public int MostStored =>
         _events.Values.Count(one => one.At > Now - 125)
         + _events.Values.DistinctBy(one => one.Publisher).Count();
@@ -65,7 +68,9 @@ internal sealed class EventHistory(FaultRun run)
         }
     }
 
-    /// <summary>The failure is thrown later, because the member catches what its callbacks throw.</summary>
+    /// <summary>
+    /// Fails if a reader has got an event from before its start. The failure is thrown later, because the member catches what its callbacks throw.
+    /// </summary>
     private void CheckAge(VirtualProcess reader, Publication published)
     {
         var delay = run
@@ -174,7 +179,7 @@ internal sealed class EventHistory(FaultRun run)
         Dictionary<VirtualProcess, NodeIdentity> Readers
     )
     {
-        /// <summary>The members that have got it, with their identities and the time.</summary>
+        /// <summary>The members that have received the event, with their identities and the time of receipt.</summary>
         public Dictionary<VirtualProcess, (NodeIdentity Identity, double Since)> Holders { get; } = [];
 
         public override string ToString() =>

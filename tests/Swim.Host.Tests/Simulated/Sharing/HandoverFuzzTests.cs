@@ -41,7 +41,7 @@ public sealed class HandoverFuzzTests
         var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };
         var (member, stranger) = (cluster.Start(), cluster.Start(Defaults with { Streams = false }));
 
-        // The owner of the value takes more bytes than that of the blanks.
+        // The value's owner takes more bytes than the owner in the blanks. A blank is a padded request for a piece of a value.
         var owner = new NodeIdentity(IPEndPoint.Parse("[fd00::1]:7946"), 1);
         SharedItem<NodeIdentity> value = new(SharedItemKind.State, "key", owner, 1, 3000, new byte[3000]);
         member.Do(() => member.Member.Instance.Adopt(value, member.Member.Runtime));

@@ -113,7 +113,7 @@ public sealed class LeaveHandoverTests
     {
         var all = _cluster.Form(2);
 
-        // Its data delays the leave of the second member, so it first hears the leave of the other.
+        // This value delays the leave of the second member, which therefore hears the leave of the first member before its own.
         all[1].SetState("key", 1);
         Stop(all);
 

@@ -43,7 +43,7 @@ public sealed class SlowJoinTests
         var next = StartBehind(megabits: 20);
         _cluster.Run(0.5);
 
-        // They come faster than the link carries them.
+        // The writes come faster than the link carries them.
         for (var count = 0; count < 400; count++)
         {
             var key = $"later {count}";
@@ -88,7 +88,7 @@ public sealed class SlowJoinTests
         var next = StartBehind(megabits: 6);
         _cluster.Run(seconds);
 
-        // Its port stays open, so only its word ends the wait. Its pause is longer than the moment that an earlier release gets.
+        // The old member's port stays open, so only its message ends the wait. Its pause is longer than the short wait for an earlier release.
         _old.Process.Stop(finishSeconds: 60);
         _cluster.After(1, () => _old.Process.Pause(1.2));
 
@@ -187,7 +187,7 @@ public sealed class SlowJoinTests
         AssertReadyWithAll(next, within: 50);
     }
 
-    /// <summary>Returns the older of the two.</summary>
+    /// <summary>Starts two members while the old member is paused, and returns the one that started first.</summary>
     private VirtualMachine StartTwoWhileOldStalls(double seconds)
     {
         _old.Process.Pause(seconds);

@@ -6,7 +6,7 @@ namespace Swim.Host.Tests.Simulated.Sharing;
 /// </summary>
 internal sealed class StateWorkload(FaultRun run) : Workload(run)
 {
-    // They lie on both sides of what a sync and a datagram carry, and at the limit.
+    // The sizes lie above and below what a sync and a datagram carry, and at the limit.
     private static readonly int[] Sizes =
     [
         0,
@@ -150,12 +150,12 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
         }
     }
 
-    /// <summary>A stop rightly says that nothing was confirmed while all members that stay are paused. Its writes must survive all the same.</summary>
+    /// <summary>Whether a warning of an unconfirmed handover is justified, because all members that stay are paused. The writes must still survive.</summary>
     private bool IsUnanswered(VirtualProcess process, LogEntry entry) =>
         entry.Id == TestLog.DataNotHandedOver
         && Fleet.Running.TrueForAll(other => other == process || other.IsStopping || other.IsPaused);
 
-    /// <summary>A member that has all values does not wait long for tags, and rightly says that it lacks some.</summary>
+    /// <summary>Whether a warning of missing tags is justified. A member that has all values does not wait long for tags.</summary>
     private bool LacksTags(VirtualProcess process, LogEntry entry) =>
         entry.Id == TestLog.JoinIncomplete
         && Fleet.Running.Exists(other =>
@@ -333,7 +333,7 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
         }
     }
 
-    /// <summary>The guarantee holds while all members together add at most twice the room. <see cref="FullStateTests"/> go beyond that.</summary>
+    /// <summary>Whether all members together add less than twice the room, as the guarantee requires. <see cref="FullStateTests"/> go beyond that.</summary>
     private bool FitsTogether(int count) => Room is null || count < 2 * Room;
 
     /// <summary>R17.10: only the application's new keys and events are refused, and only by a member that is full.</summary>

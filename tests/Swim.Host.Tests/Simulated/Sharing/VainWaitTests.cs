@@ -141,7 +141,7 @@ public sealed class VainWaitTests
         Assert.True(next.Member.Snapshot.TryGetState("key", out _));
     }
 
-    /// <summary>Its core gets the requests of handovers, as that of an earlier release does.</summary>
+    /// <summary>Starts a member whose core gets the requests of handovers, as the core of an earlier release does.</summary>
     private VirtualMachine StartEarlierRelease()
     {
         var old = _cluster.Start();
@@ -162,7 +162,7 @@ public sealed class VainWaitTests
         return (old, both);
     }
 
-    /// <summary>Returns when the member holds all others Down.</summary>
+    /// <summary>Lets a member leave and rejoin while another machine is lost, and waits until the member has declared all others Down.</summary>
     private void RejoinAfterLoss(VirtualMachine member, VirtualMachine lost)
     {
         member.Process.Leave();
@@ -175,7 +175,9 @@ public sealed class VainWaitTests
         _cluster.Within(30, () => member.Member.Snapshot.Members.Count == 0);
     }
 
-    /// <summary>Hides each blank from the handovers of a member, which then answers as release 0.1.0-alpha.0.1369 does.</summary>
+    /// <summary>
+    /// Hides each blank (a request for a piece of a value) from a member's handovers, so the member answers as release 0.1.0-alpha.0.1369 does.
+    /// </summary>
     private sealed class WithoutBlanks(IPacketTap<NodeIdentity> handovers) : IPacketTap<NodeIdentity>
     {
         public bool TryIntercept(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime) =>

@@ -29,7 +29,7 @@ internal sealed class WriteHistory(FaultRun run)
     public const Harm Faults =
         Harm.Outage | Harm.BrokenTcp | Harm.ForgedEnd | Harm.SlowLink | Harm.NoDatagrams;
 
-    /// <summary>By then a sync has repaired what gossip has missed.</summary>
+    /// <summary>The seconds within which a sync repairs what gossip has missed.</summary>
     public const double SpreadSeconds = 15;
 
     // Writes of one key at the same time each add a microsecond to its version, which stays below this many seconds.
@@ -124,7 +124,10 @@ internal sealed class WriteHistory(FaultRun run)
                 )
             : [];
 
-    /// <summary>R17.4: a member counts a lifetime from when it got the value, so a fault delays the expiry only by as much as it has delayed the value.</summary>
+    /// <summary>
+    /// R17.4: returns when a write expires at a reader. A member counts a lifetime from when it got the value, so a fault delays the expiry only by as
+    /// much as it has delayed the value.
+    /// </summary>
     private double ExpiryAt(VirtualProcess reader, Write write) =>
         IsDelayed(write.At)
             ? Math.Max(
@@ -135,7 +138,10 @@ internal sealed class WriteHistory(FaultRun run)
 
     private bool IsDelayed(double since) => run.Timeline.Has(Faults, since - AftermathSeconds, Now);
 
-    /// <summary>A write that still exists may be late during faults. One that no longer exists is judged by the ends of the members that had it.</summary>
+    /// <summary>
+    /// Whether a member may lack a write. A write that still exists may be late during faults. A write that no longer exists is judged by how the members
+    /// that had it have ended.
+    /// </summary>
     private bool MayBeMissing(Write write) =>
         Holders.Survives(write)
             ? !IsSettled && IsDelayed(Now)
