@@ -144,7 +144,7 @@ public sealed class LeaderTests
     private static Task<Leadership> LeadsAsync(JobService service) =>
         LeaderOf(service).WaitForLeadershipAsync(Deadline.Token).Within("it leads");
 
-    /// <summary>It counts less time than its timers, which therefore ring early.</summary>
+    /// <summary>A clock that counts less time than its timers do, so the timers fire early.</summary>
     private sealed class SlowClock : TimeProvider
     {
         public override long TimestampFrequency => base.TimestampFrequency * 5 / 4;

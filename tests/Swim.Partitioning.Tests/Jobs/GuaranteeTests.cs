@@ -98,7 +98,7 @@ public sealed class GuaranteeTests : IAsyncDisposable
         await first.CancelAsync();
         _ = Run(node, "own zone", Named("report", "a"), _stop.Token);
 
-        // A name that includes the filter would differ from the one that members use which never had the first job.
+        // The lease's name must not include the filter, because members that never had the first job would then use another name.
         await RunsAsync("own zone");
         await AnnouncesLeaseAsync(node);
     }

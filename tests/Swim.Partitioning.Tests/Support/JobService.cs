@@ -47,7 +47,7 @@ internal sealed class JobService : TestHost
 
     public static Task UntilCancelledAsync(CancellationToken token) => Task.Delay(Timeout.Infinite, token);
 
-    /// <summary>Asks its only job or leader whether it could run now, or has it run.</summary>
+    /// <summary>Requests a run of the only job or leader if <paramref name="runs"/> is true, and otherwise only asks whether a run could begin now.</summary>
     public Task<RunNowReply> AskAsync(bool runs)
     {
         var reply = new TaskCompletionSource<RunNowReply>();

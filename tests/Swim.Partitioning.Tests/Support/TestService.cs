@@ -17,7 +17,7 @@ internal static class TestService
             }
         );
 
-    /// <summary>Starts it; tags are written as <c>role=cache</c>, with blanks between them.</summary>
+    /// <summary>Starts the service. Tags are written as <c>role=cache</c>, with spaces between them.</summary>
     public static Task<TestHost> StartAsync(
         Action<IHostApplicationBuilder> configure,
         string tags = "",

@@ -6,7 +6,7 @@ internal sealed class FatalWork(VirtualCluster cluster, Action<VirtualMachine> r
 {
     private const double RestartSeconds = 12;
 
-    // The default SettleTime, and what clocks that differ or drift may take from a wait.
+    // UnitSeconds is the default SettleTime. ClockSeconds is by how much clocks that differ or drift may shorten a wait.
     private const double UnitSeconds = 10;
     private const double ClockSeconds = 2;
 
@@ -55,7 +55,7 @@ internal sealed class FatalWork(VirtualCluster cluster, Action<VirtualMachine> r
         fatal.CheckSpacing();
     }
 
-    /// <summary>A run begins, or one that is under way meets the input that kills it.</summary>
+    /// <summary>Records an attempt of the work, and kills its process after <see cref="Seconds"/> if crashes remain and the work still runs.</summary>
     public void Attempt(VirtualProcess process, Func<bool> isRunning)
     {
         if (Pauses.Count < Crashes.Count)

@@ -19,7 +19,7 @@ public sealed class LastRunKeyTests : LeasedCluster
     {
         var all = Form(3);
 
-        // While the holder does not hear of the value, it writes its runs over it.
+        // Until the holder hears of the application's value, the holder keeps writing its last run under the same key.
         Cluster.Split(all[2]);
         Set(all[2], value);
         Cluster.Run(unheardSeconds);
@@ -101,7 +101,7 @@ public sealed class LastRunKeyTests : LeasedCluster
         Assert.Equal([(1, 60), (1, 180)], Job.Runs);
     }
 
-    /// <summary>A member without the job stands for the earlier release, which replaces whatever is no mark.</summary>
+    /// <summary>A member without the job stands in for the earlier release, which replaces any value that is not the time of a last run.</summary>
     [Fact]
     public void A_member_of_an_earlier_release_keeps_the_plain_key_and_learns_of_later_runs()
     {

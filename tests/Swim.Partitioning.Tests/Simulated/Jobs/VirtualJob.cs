@@ -39,7 +39,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     /// <summary>The machines at which every run throws.</summary>
     public int[] FailingAt { get; set; } = [];
 
-    /// <summary>If it is set, it is told of each run, and may kill its process.</summary>
+    /// <summary>If set, this work is told of each run, and may kill the run's process.</summary>
     public FatalWork? Fatal { get; set; }
 
     /// <summary>How much faster than true time the monotonic clock of a machine runs, such as 0.01.</summary>
@@ -121,7 +121,9 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             scope.Extension.End();
         }
 
-        /// <summary>Asks whether the job could run here now, or has it run, and waits for the answer.</summary>
+        /// <summary>
+        /// Requests a run if <paramref name="runs"/> is true, and otherwise only asks whether the job could run here now. Waits for the answer.
+        /// </summary>
         public RunNowReply Ask(bool runs)
         {
             RunNowReply? answer = null;

@@ -122,7 +122,7 @@ public sealed class ElectionTests : LeasedCluster
         Job.RunSeconds = 0.1;
         var all = Form(3);
 
-        // While the holder does not hear of the value, it writes the history over it.
+        // Until the holder hears of the application's value, the holder keeps writing the history under the same key.
         Cluster.Split(all[2]);
         all[2].SetState("run/report", "yes"u8.ToArray());
         Cluster.Run(unheardSeconds);

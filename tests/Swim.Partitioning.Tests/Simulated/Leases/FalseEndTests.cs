@@ -185,7 +185,7 @@ public sealed class FalseEndTests : LeasedCluster
         UntilRun(2, 10);
         all[0].Options = all[0].Options with { Seeds = [all[1].Seed, all[2].Seed] };
 
-        // It gets no answers at first, so its handshakes arrive long before its identity does.
+        // The restarted member gets no answers at first, so its handshakes arrive long before its identity does.
         Cluster.Network.Deafen(all[0].Number, 1_000_000, []);
         all[0].Start();
         Cluster.Run(3);

@@ -6,7 +6,7 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// </summary>
 internal sealed class FoundingWorkload : Workload
 {
-    // These runs test how many instances may start apart, so premise 3 gives way to the exact rule.
+    // These runs test how many instances may start while cut off. So HaveEnoughStarted replaces premise 3, which allows no such start.
     private static readonly Guarantee OneLease = Guarantee.RunsInOrder.Without(Premise.NoStartApart);
 
     private readonly VirtualJob _job;

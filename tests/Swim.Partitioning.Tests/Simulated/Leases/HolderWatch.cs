@@ -1,6 +1,9 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
-/// <summary>Follows which process holds one lease. If it has none for too long, the check fails when the next holder shows how long that was.</summary>
+/// <summary>
+/// Follows which process holds one lease. If the lease has no holder for too long, the check fails when the next holder appears, so that the failure can
+/// state the length of the gap.
+/// </summary>
 /// <param name="run">The run.</param>
 /// <param name="what">The job or the key.</param>
 internal sealed class HolderWatch(FaultRun run, string what)

@@ -6,7 +6,7 @@ internal sealed class JobHistory(FaultRun run)
     // A run begins within this time after its holder has found it due, because a quorum must first grant a renewal.
     private const double GrantSeconds = 10;
 
-    // Only a freeze of the holder breaks premise 5, and only a clock that is wrong by an hour repeats a run.
+    // These guarantees drop two premises, because only a freeze of the holder lets runs overlap, and only a clock that is wrong by an hour repeats a run.
     private static readonly Guarantee OneUnfrozenHolder = Guarantee.OneHolder.Without(Premise.NoFreeze);
     private static readonly Guarantee NoRepetition = Guarantee.RunsInOrder.Without(Premise.ClocksAgree);
 
@@ -60,7 +60,7 @@ internal sealed class JobHistory(FaultRun run)
         }
     }
 
-    /// <summary>Only a holder's clock decides what is due. So the wrong clock must be that of a member which had one of these two runs, or a run between them.</summary>
+    /// <summary>Whether a member with a wrong clock had one of these two runs, or a run between them. Only a holder's clock decides what is due.</summary>
     private bool HasWrongDayBetween(VirtualRun earlier, VirtualRun later, List<VirtualRun> runs) =>
         runs.Exists(one =>
             earlier.BeganAt <= one.BeganAt
@@ -69,7 +69,10 @@ internal sealed class JobHistory(FaultRun run)
                 .Any(fault => fault.Hits(one.Process, one.Process))
         );
 
-    /// <summary>Whether the process of a run has ended before the next holder could learn of the success. A holder that is a quorum by itself tells no other while it is cut off.</summary>
+    /// <summary>
+    /// Whether the process of a run has ended before the next holder could learn of the success. A holder that is a quorum by itself tells no other member
+    /// while it is cut off.
+    /// </summary>
     private bool HasEndedUntold(VirtualRun earlier, VirtualRun later) =>
         earlier is { EndedAt: { } ranUntil, Process.EndedAt: { } end }
         && end <= later.BeganAt

@@ -18,7 +18,7 @@ public abstract class LeasedCluster
         return all;
     }
 
-    /// <summary>Calls the lease of a member as one without an exchange does. Returns null if the call fails.</summary>
+    /// <summary>Sends a single lease request as JSON, as a member does that has no combined exchange for all leases. Returns null if the call fails.</summary>
     private protected LeaseReply? Ask(VirtualMachine from, VirtualMachine to, LeaseRequest request)
     {
         var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(

@@ -150,7 +150,7 @@ public sealed class ReplacedVoterTests : LeasedCluster
     {
         var all = Form(4);
 
-        // A poll has no number, but its electorate does. One from a clock that is ahead makes all members count on from it.
+        // A poll has no number, but its electorate (the set of voters) does. All members count on from a number whose clock is ahead.
         var voters = new VotersJson([.. all.Select(one => one.Identity)], Tiebreaker: null);
         var ahead = new ElectorateJson(Midnight.AddDays(1).ToUnixTimeMilliseconds(), 0, voters, null);
         var poll = new LeaseRequest(

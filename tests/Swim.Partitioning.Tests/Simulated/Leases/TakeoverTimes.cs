@@ -9,7 +9,10 @@ internal static class TakeoverTimes
     private const double SettleSeconds = 13;
     private const double SilenceSeconds = 26;
 
-    /// <summary>When a lease must have a holder again, whose last one was seen at <paramref name="since"/>. Only a run with times has such a deadline.</summary>
+    /// <summary>
+    /// Returns the time by which a lease must have a holder again, if its last holder was seen at <paramref name="since"/>. The deadline applies only to a
+    /// scenario with <c>HasTimes</c>, for which the manual gives times.
+    /// </summary>
     public static double DeadlineOf(FaultRun run, VirtualProcess? last, double since) =>
         Math.Max(
             since + HandoverSeconds,
@@ -30,7 +33,7 @@ internal static class TakeoverTimes
             }
         );
 
-    /// <summary>A holder may stop just after it has taken the lease.</summary>
+    /// <summary>Returns a deadline that counts from the last start or stop, because a holder may stop just after it has taken the lease.</summary>
     private static double AfterQuickChanges(FaultRun run) =>
         run.Fleet.All.Max(one => one.StoppingSince ?? one.StartedAt)
         + (run.Scenario.IsStrict ? SilenceSeconds : SettleSeconds);

@@ -202,7 +202,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         _database.Unreached.Add(all[0]);
         UntilRun(2, 25);
 
-        // It finds the witness vote taken, and the winner running.
+        // The first holder finds the witness vote taken, and the winner running.
         _database.Heal();
         Cluster.Run(400);
         Assert.Equal([1, 2], Job.History.Select(run => run.Machine));

@@ -116,7 +116,7 @@ internal sealed class VirtualWorkers(VirtualCluster cluster, int keys)
             var growth = run.Occasion.HolderNumber - earlier.Occasion.HolderNumber;
             Moves += hasMoved ? 1 : 0;
 
-            // The runner would take an exception here for a failure of the worker.
+            // The conflict is reported later, because the runner would treat an exception here as a failure of the worker.
             if (earlier.EndedAt is not null && growth < (hasMoved ? 1 : 0))
             {
                 cluster.After(0, () => Conflict(earlier, run));

@@ -46,7 +46,7 @@ public sealed class WorkerHandOverTests
             Assert.Single(_workers.Log.Entries(HandsOver)).Message
         );
 
-        // It still takes the workers of a member that stops.
+        // The broken member still takes the workers of a member that stops.
         var before = _workers.CountAt(broken);
         all.Except([broken, _workers["tenant-7"].Machine]).Single().Process.Stop();
         _cluster.Within(8, () => _workers.CountAt(broken) > before + 5);
@@ -73,7 +73,7 @@ public sealed class WorkerHandOverTests
     {
         var broken = BreakOneOf(2);
 
-        // Its pauses last 5, 10 and 20 minutes.
+        // The backoffs of the broken member last 5, 10 and 20 minutes.
         _cluster.Run(25 * 60);
 
         Assert.Equal(3, _workers.Log.Entries(HandsOver).Count);
