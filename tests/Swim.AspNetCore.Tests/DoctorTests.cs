@@ -64,7 +64,7 @@ public sealed class DoctorTests
     [Fact]
     public void A_member_that_takes_no_part_does_not_blame_the_others_for_their_silence()
     {
-        // It can neither refute nor renew its identity.
+        // A member with the highest generation can neither refute nor renew its identity.
         var cluster = new FakeCluster(generation: ulong.MaxValue);
         var other = FakeCluster.IdentityOf(1);
         cluster.Learn(other, MemberStatus.Alive);

@@ -162,7 +162,7 @@ public sealed class OpenDashboardTests
         return [.. host.Log.Of("Swim.AspNetCore").Select(entry => entry.Message)];
     }
 
-    /// <summary>Says that it listens at an address, so that no test opens a port to the network.</summary>
+    /// <summary>A server that reports an address without listening there, so that no test opens a port to the network.</summary>
     private sealed class AddressOnlyServer : IServer
     {
         public AddressOnlyServer(string address) =>

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace Swim.AspNetCore.Tests;
 
-/// <summary>An application has routes of its own beside the dashboard, which it may have had before the dashboard had the same.</summary>
+/// <summary>An application may have its own routes beside the dashboard, including routes that the dashboard added in a later release.</summary>
 public sealed class OwnRouteTests : TwoMembers
 {
     private const string Own = "the application answers";

@@ -10,7 +10,7 @@ using Yarp.ReverseProxy.Transforms;
 
 namespace Swim.ServiceDiscovery.Tests;
 
-/// <summary>A name that has not arrived yet is waited for, and one that does not exist is logged.</summary>
+/// <summary>A call waits for a service name that has not arrived yet, and a name that does not exist is logged.</summary>
 public sealed class FirstCallTests
 {
     [Fact]

@@ -30,7 +30,7 @@ internal sealed class Shop : IAsyncDisposable
 
     public IReadOnlyList<DashboardServer> Dashboards => _dashboards;
 
-    /// <summary>What the job of each name does. One that is not listed succeeds.</summary>
+    /// <summary>The work of each job, by the job's name. A job that is not listed succeeds.</summary>
     public ConcurrentDictionary<string, Func<CancellationToken, Task>> Work { get; } = [];
 
     public static async Task<Shop> StartAsync(int instances = 2, Action<ISwimBuilder>? configure = null)

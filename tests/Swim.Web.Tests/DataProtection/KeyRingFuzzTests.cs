@@ -64,7 +64,7 @@ public sealed class KeyRingFuzzTests
                 var bytes = folder.Files.Sum(name => new FileInfo(folder[name]).Length);
                 Assert.InRange(bytes, 0, 3L * replica.Entries.Sum(entry => entry.Xml.Length));
 
-                // The way back to ASP.NET Core's own repository stays open.
+                // ASP.NET Core's own repository can still read the directory.
                 var plain = new ServiceCollection()
                     .AddDataProtection()
                     .PersistKeysToFileSystem(new(folder[""]));
@@ -105,7 +105,7 @@ public sealed class KeyRingFuzzTests
     private static IEnumerable<string> Texts(IEnumerable<KeyRingEntry> entries) =>
         entries.Select(entry => $"{entry.Name} {entry.Xml}").Order(StringComparer.Ordinal);
 
-    /// <summary>Plays an instance whose calls and replies are damaged. Each entry that the site takes makes it call again.</summary>
+    /// <summary>Plays an instance whose calls and replies are damaged. Each entry that the site accepts makes the site call again.</summary>
     private static async Task SendDamageAsync(LoginSite site, Random random)
     {
         await using var faulty = await LoginSite.StartAsync(new() { Seed = site, Application = "Faulty" });
@@ -200,7 +200,7 @@ public sealed class KeyRingFuzzTests
         }
     }
 
-    // Few ids make keys, revocations and deletions meet.
+    // There are few ids, so that keys, revocations and deletions often have the same id.
     private static Guid IdOf(Random random) => new(random.Next(100), 0, 0, new byte[8]);
 
     private static string ValidEntry(Random random) =>

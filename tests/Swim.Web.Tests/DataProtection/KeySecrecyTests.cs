@@ -34,7 +34,7 @@ public sealed class KeySecrecyTests
 
         Assert.Contains(advice, error.Message);
 
-        // It has no seeds, so it sends nothing.
+        // The member has no seeds, so it sends nothing.
         void Expose(SwimOptions options)
         {
             options.Bind = "0.0.0.0:0";
@@ -185,7 +185,7 @@ public sealed class KeySecrecyTests
 
         Assert.Contains("cannot be decrypted", Assert.Single(odd.Problems));
 
-        // The two do not answer each other's keys with new ones.
+        // Neither instance makes a new key in response to the other's keys.
         Assert.Equal(2, one.KeyIds.Length);
     }
 

@@ -101,7 +101,7 @@ public sealed class LoginRiskTests : IDisposable
             () => "it is a hint"
         );
 
-        // An instance that starts now would otherwise choose it, because it was activated last.
+        // An instance that starts now would otherwise choose the forged key, because that key was activated last.
         await using var two = await LoginSite.StartAsync(new() { Seed = one });
         Assert.Equal("ann", await one.UserOfAsync(await two.LogInAsync("ann")));
 

@@ -32,7 +32,7 @@ internal sealed class RelayedPort : IAsyncDisposable
         }
     }
 
-    /// <summary>It also restores the default configuration, because a patient member would not notice a cut.</summary>
+    /// <summary>Makes a member advertise this port. It also restores the default configuration, because the tests' long timeouts would hide a cut.</summary>
     public void Advertise(SwimOptions options)
     {
         options.Advertise = _datagrams.EndPoint.ToString();

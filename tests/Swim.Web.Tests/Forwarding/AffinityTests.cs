@@ -106,7 +106,7 @@ public sealed class AffinityTests : IAsyncLifetime
         }
     }
 
-    /// <summary>.NET 10 has no refresh, so there an endpoint of the test shows what would reach it.</summary>
+    /// <summary>.NET 10 has no refresh endpoint, so on that version an endpoint of the test shows what would reach the real one.</summary>
     [Fact]
     public async Task The_refresh_of_a_login_reaches_the_instance_of_its_connection()
     {

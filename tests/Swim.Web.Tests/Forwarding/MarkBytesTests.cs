@@ -6,7 +6,10 @@ using Swim.Yarp;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>The field <c>Marks</c> of the header <c>Swim-Connection</c> (R29.4), as release 0.1.0-alpha.0.1233 writes and reads it.</summary>
+/// <summary>
+/// The field <c>Marks</c> of the header <c>Swim-Connection</c> (R29.4), as release 0.1.0-alpha.0.1233 writes and reads it. The field holds the carried
+/// features, which are the features of the client's connection that travel to the owner.
+/// </summary>
 public sealed class MarkBytesTests
 {
     private const string Header =

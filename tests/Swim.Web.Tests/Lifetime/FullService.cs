@@ -42,7 +42,7 @@ internal sealed class FullService : TestWebHost
         App.MapGet("/{id}", () => "").ForwardToOwner("id");
     }
 
-    /// <summary>Null for the begin of each run of its job here, and the state of the member for its end.</summary>
+    /// <summary>Has null for each start of a run of the job here, and the state of the member for each end of a run.</summary>
     public ConcurrentQueue<ConnectionState?> Runs { get; } = [];
 
     public HybridCache Cache => Services.GetRequiredService<HybridCache>();

@@ -52,7 +52,7 @@ internal sealed class PresenceSite : TestWebHost
         public void Join(string group) => Context.GetSwimPresence()?.Join(group, "seated");
     }
 
-    /// <summary>It does what a component would, which a test without a browser cannot render.</summary>
+    /// <summary>A circuit handler that uses presence as a component would, because a test without a browser cannot render a component.</summary>
     private sealed class Editor(SwimCircuitPresence presence) : CircuitHandler
     {
         public override Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)

@@ -22,7 +22,7 @@ internal sealed class LimitedSites : IAsyncDisposable
 
     public HttpClient Client { get; } = new(new SocketsHttpHandler { UseProxy = false });
 
-    /// <summary>A busy machine must not make an instance decide by its local quota.</summary>
+    /// <summary>Adds the rate limits with a long <c>OwnerTimeout</c>, so that a busy machine does not make an instance decide by its local quota.</summary>
     public static void Configure(ISwimBuilder swim) =>
         swim.AddClusterRateLimits(options => options.OwnerTimeout = TimeSpan.FromSeconds(2));
 

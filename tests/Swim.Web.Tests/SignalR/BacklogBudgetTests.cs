@@ -96,7 +96,7 @@ public sealed class BacklogBudgetTests : HubFarm
         Assert.All(Send(server, "second", 5, Mebibyte), send => Assert.True(send.IsCompleted));
         Assert.DoesNotContain([first, second], client => client.IsAborted);
 
-        // Clients that read again count again.
+        // A client that reads again counts towards the budget again, so its senders wait.
         await ReadOneAsync(first);
         await ReadOneAsync(second);
         Assert.False(Send(server, "first", 1)[0].IsCompleted);

@@ -282,7 +282,10 @@ public abstract class BackplaneContract(ThreeServers servers) : HubFarm
         Assert.Equal("Invocation canceled by the server.", error.Message);
     }
 
-    /// <summary>The tests share their servers. A fence that is still on its way to an instance without a client could reach one of the next test.</summary>
+    /// <summary>
+    /// Drains the fences, which are the texts that end each check. The tests share their servers, so a fence that is still on its way to an instance
+    /// without a client could reach a client of the next test.
+    /// </summary>
     public override async ValueTask DisposeAsync()
     {
         var clients = await Task.WhenAll(servers.Servers.Select(server => ConnectAsync(server)));

@@ -139,6 +139,6 @@ public sealed class KeyRingSavingTests : IDisposable
         _cluster.Run(0.1);
     }
 
-    /// <summary>The thread for files has ended for lack of work, so it is the only one that a shortage of threads holds up.</summary>
+    /// <summary>Delays file access by refusing new threads. Only the thread for files is affected, because it has ended for lack of work.</summary>
     private void DelayFiles(bool isDelayed) => _saver.Process.Scheduler.LacksThreads = isDelayed;
 }

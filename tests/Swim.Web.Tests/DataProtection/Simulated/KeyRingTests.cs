@@ -300,7 +300,7 @@ public sealed class KeyRingTests
         return (one, two);
     }
 
-    /// <summary>A real instance would send its new key by itself, so the other one here has only a ring from which it answers.</summary>
+    /// <summary>Starts an instance beside a stand-in that only answers from its ring, because a real instance would send its new key by itself.</summary>
     private (VirtualKeyRing, KeyRingReplica) BesideOneThatOnlyAnswers()
     {
         var one = Start();

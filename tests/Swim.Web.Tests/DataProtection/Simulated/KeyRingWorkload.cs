@@ -5,7 +5,7 @@ namespace Swim.Web.Tests.Simulated;
 /// <summary>The instances of two applications make, revoke and delete keys. <see cref="KeyRingHistory"/> judges their rings.</summary>
 internal sealed class KeyRingWorkload(FaultRun run) : Workload(run)
 {
-    // An exchange that has failed is repeated with a growing delay.
+    // The time that the rings get to recover from a fault. It is long because a failed exchange is repeated with a growing backoff.
     private const double RecoverySeconds = 35;
 
     private readonly KeyRingHistory _history = new();

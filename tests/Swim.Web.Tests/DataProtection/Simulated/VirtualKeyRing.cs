@@ -41,7 +41,7 @@ internal sealed class VirtualKeyRing
     public KeyRingReplica Replica => Store.Replica;
     public bool IsStopping => Process.IsStopping;
 
-    /// <summary>The calls that it has sent. The messenger renews this number at most once a second.</summary>
+    /// <summary>The number of calls that this process has sent. The messenger updates the number at most once a second.</summary>
     public long Calls =>
         Process
             .Context.Messenger.Telemetry.Counts.Read()
@@ -60,7 +60,7 @@ internal sealed class VirtualKeyRing
             .Where(hint => hint.Kind == SwimHintKind.LoginsAtRisk)
             .Select(hint => hint.Text);
 
-    /// <summary>Whether it has no problem, and waits for no time, as it would before a retry.</summary>
+    /// <summary>Whether the ring has no problem and no pending timer, such as the timer of a retry.</summary>
     public bool IsIdle => Extension.DueAt == MemberClock.Never && !Problems.Any();
 
     public static KeyRingEntry Key(Guid id, int size = 600) =>
@@ -77,7 +77,7 @@ internal sealed class VirtualKeyRing
         return machine;
     }
 
-    /// <summary>Changes the ring as the repository does. The task ends where that would stop waiting, if it had no time limit.</summary>
+    /// <summary>Changes the ring as the repository does. The task ends when the repository would stop waiting, if it had no timeout.</summary>
     public Task Add(params KeyRingEntry[] entries) =>
         InVirtualTime(() =>
         {
@@ -93,7 +93,7 @@ internal sealed class VirtualKeyRing
 
     public override string ToString() => $"{Application} {Process}";
 
-    /// <summary>Under the synchronization context of a test, the code after an await would move to the thread pool.</summary>
+    /// <summary>Begins a task without the test's synchronization context, under which the code after an await would move to the thread pool.</summary>
     private static Task InVirtualTime(Func<Task> begin)
     {
         var context = SynchronizationContext.Current;
@@ -115,7 +115,7 @@ internal sealed class VirtualKeyRing
         Waits = new KeyRingWaits(Replica, Extension, member);
     }
 
-    /// <summary>The extension ignores the failure of this errand, so the part of the test runs as a step of the cluster.</summary>
+    /// <summary>Runs <see cref="MakeKey"/> as a step of the cluster, because the extension would ignore a failure of this background operation.</summary>
     private Task RequestKey()
     {
         KeyRequests++;

@@ -40,7 +40,7 @@ internal sealed class Shard : TestWebHost
     public Task RetriesAsync(string reason) =>
         Deadline.UntilAsync(() => Retries(reason) > 0, () => $"{Name} retries because of {reason}");
 
-    /// <summary>A request does not wait for its log entries, so this does.</summary>
+    /// <summary>Waits for log entries with this id and returns them, because a request does not wait for its log entries.</summary>
     public async Task<IEnumerable<string>> LoggedAsync(int id)
     {
         await Services.GetMemberContext("").FlushLogAsync().Within("the log is written");

@@ -124,7 +124,7 @@ public sealed class TwinApplication : IAsyncLifetime
         );
     }
 
-    /// <summary>The headers show it if the callbacks of two instances write one response.</summary>
+    /// <summary>Adds response headers that reveal whether the callbacks of two instances have written one response.</summary>
     private static Task AddNonce(HttpContext context, RequestDelegate next)
     {
         context.Items["nonce"] = Guid.NewGuid().ToString();

@@ -11,7 +11,7 @@ internal sealed class PresenceHistory(Func<double> now)
     // A healthy cluster tells all instances of a change within this time. A new instance takes longest, because gossip must spread it.
     private const double Spread = 2;
 
-    // Even if its instance is lost, a user is offline by then.
+    // The longest time until a user is shown as offline, even if the user's instance is lost.
     private const double LossSeconds = 18;
 
     private readonly Dictionary<(string Group, string User), List<Stay>> _stays = [];
@@ -40,7 +40,9 @@ internal sealed class PresenceHistory(Func<double> now)
         return stay;
     }
 
-    /// <summary>Joins and leaves take turns under any fault, and without one only a user who has stayed away leaves.</summary>
+    /// <summary>
+    /// Checks a reported change. Joins and leaves must alternate under any fault. Without a fault, only a user who has stayed away may leave.
+    /// </summary>
     public void Told(object instance, SwimPresenceChange change)
     {
         var key = (change.Group ?? "", change.UserId);
@@ -129,7 +131,7 @@ internal sealed class PresenceHistory(Func<double> now)
             : null;
     }
 
-    /// <summary>A stay that is shorter than the time to spread may be missed altogether.</summary>
+    /// <summary>Whether instances must show a stay now. A stay that is shorter than the time to spread may be missed altogether.</summary>
     private bool IsSurelyShown(Stay stay) =>
         Math.Min(stay.EndedAt, now()) - stay.BeganAt > Spread && stay.EndedAt > now() - LeaveDelay + 0.5;
 

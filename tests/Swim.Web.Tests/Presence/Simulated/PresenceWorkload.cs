@@ -28,7 +28,7 @@ internal sealed class PresenceWorkload : Workload
     {
         _history = new PresenceHistory(() => Now) { MayLag = MayLag, MayKeepUsers = MayKeepUsers };
 
-        // The users who never move are on both sides of a frame and of a tick.
+        // The number of users who never move lies above or below the limits of a frame and of a tick.
         _crowdSize = Random.Draw([0, 0, 100, 200, 200, 1100]);
         Cluster.Happened += TakeChanges;
     }
@@ -77,7 +77,7 @@ internal sealed class PresenceWorkload : Workload
             Disconnect(Random.Draw(clients));
         }
 
-        // Each run with faults loses at least one batch, so that its floor does not depend on luck.
+        // Each run with faults loses at least one batch, so that the required minimum of losses does not depend on luck.
         var isLossDue = Random.Next(300) == 0 || (_lostBatches == 0 && Now >= Run.CalmSince);
 
         if (isLossDue && !Run.Scenario.IsOrdinaryDay && Serving() is [_, ..] serving)
@@ -108,7 +108,7 @@ internal sealed class PresenceWorkload : Workload
     private static string CrowdOf(VirtualProcess process) =>
         $"{Crowd} {process.Machine.Number} {process.StartedAt} ";
 
-    /// <summary>The messenger drops a batch if the others cannot keep up.</summary>
+    /// <summary>Makes an instance lose a batch, as the messenger does if the others cannot keep up.</summary>
     private void LoseBatch(VirtualPresence instance)
     {
         Timeline.Tell($"{instance} loses a batch");
@@ -137,7 +137,10 @@ internal sealed class PresenceWorkload : Workload
         }
     }
 
-    /// <summary>R28.7: the time for a lost instance begins anew after a pause, and the batches that a partition has held up can have a user who has left.</summary>
+    /// <summary>
+    /// R28.7: whether an instance may still show users who have left. The timeout for a lost instance restarts after a pause, and the batches that a
+    /// partition has held up can contain such a user.
+    /// </summary>
     private bool MayKeepUsers(object instance) =>
         !Run.Scenario.HasTimes
         || Timeline.During(Harm.Silence, Now - RecoverySeconds, Now).Any(one => one.Until < Now);
@@ -192,7 +195,10 @@ internal sealed class PresenceWorkload : Workload
         _clients.Add(new(instance, user, room, handle, stays));
     }
 
-    /// <summary>R28.5: the newest data counts. Of two values that are set before either has spread, the machines' clocks choose, so there are none.</summary>
+    /// <summary>
+    /// R28.5: returns new data for a user, or null. It never sets two values before the first has spread, because the machines' clocks would then decide
+    /// which value is the newest.
+    /// </summary>
     private string? DrawData(string user)
     {
         var last = _dataSetAt.GetValueOrDefault(user, double.NegativeInfinity);

@@ -93,7 +93,7 @@ public sealed class ListedDifferenceTests
         var spent = await side.Members.AcquireAsync(Window.Partition(side.Limit, "anna").Factory("anna"), 3);
         Assert.True(spent.IsAcquired);
 
-        // Microsoft's limiter has the count in its partition, which Swim's has not.
+        // Microsoft's limiter keeps the count in its partition, and Swim's does not.
         if (side.Limit is null)
         {
             limiter.AttemptAcquire("anna", 3);

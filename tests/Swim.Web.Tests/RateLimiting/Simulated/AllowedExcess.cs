@@ -12,7 +12,7 @@ internal sealed class AllowedExcess(FaultRun run)
     // Instances that start or stop within this time may not know of each other.
     private const double NewsSeconds = 2;
 
-    // A count is with its owner this long after a start or a stop.
+    // The longest time after a start or a stop until a count has reached its new owner.
     private const double HandoverSeconds = 3;
 
     // After a fault the channels may first have to connect again.
@@ -45,7 +45,7 @@ internal sealed class AllowedExcess(FaultRun run)
                 .OfType<double>()
                 .Where(time => time >= since && time <= to);
 
-        // An instance asks the first in the order of the key that it can reach, and that has neither started nor stopped meanwhile.
+        // An instance asks the first owner in the key's ranking that it can reach, and that has neither started nor stopped meanwhile.
         IEnumerable<VirtualProcess> OwnersFor(VirtualProcess asker) =>
             ranked.Take(
                 1
@@ -82,7 +82,7 @@ internal sealed class AllowedExcess(FaultRun run)
             );
     }
 
-    /// <summary>The further limits in the table of failures in <c>docs/rate-limits.md</c>.</summary>
+    /// <summary>Returns how many further limits a single fault may grant, by the table of failures in <c>docs/rate-limits.md</c>.</summary>
     private int MostInOneFault(double from) =>
         run.OnlyFault switch
         {

@@ -18,7 +18,7 @@ internal sealed class QueueWorkload : Workload
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    // The limits lie on both sides of the number of instances, and of the size from which permits are prefetched.
+    // The limits lie above and below the number of instances, and above and below the size from which permits are prefetched.
     private static readonly (LimitRule Rule, int PerSecond)[] Limits =
     [
         (LimitRule.OfWindow(4, Second, 1), 4),
@@ -113,7 +113,7 @@ internal sealed class QueueWorkload : Workload
         public VirtualLimits At => at;
         public List<PermitRequest> Waiting { get; } = [];
 
-        /// <summary>The permits that they have got in the current stretch.</summary>
+        /// <summary>The permits that these callers have got in the current stretch.</summary>
         public int Granted { get; set; }
 
         public void Release(PermitRequest request)

@@ -7,7 +7,7 @@ namespace Swim.Web.Tests.Simulated;
 /// </summary>
 internal sealed class HubHistory(FaultRun run)
 {
-    /// <summary>The instances have exchanged their routes and kept messages this long after they have found each other again.</summary>
+    /// <summary>The time within which instances that have found each other again exchange their routes and the messages that they have kept.</summary>
     public const double RecoverySeconds = 10;
 
     // Without a fault, a message arrives within this time, even if a newcomer holds it back.
@@ -35,7 +35,7 @@ internal sealed class HubHistory(FaultRun run)
     /// <summary>The first promise that was broken.</summary>
     public string? Fault { get; private set; }
 
-    /// <summary>How many messages have arrived that had to.</summary>
+    /// <summary>How many of the promised messages have arrived.</summary>
     public int Kept { get; private set; }
 
     private double Now => run.Cluster.Seconds;
@@ -60,10 +60,10 @@ internal sealed class HubHistory(FaultRun run)
     }
 
     /// <summary>Notes a message that is about to be sent, and returns its text.</summary>
-    /// <param name="sender">Its sender.</param>
-    /// <param name="group">Its group, if it has one.</param>
-    /// <param name="mayGet">Whether a client may get it at the moment of the question.</param>
-    /// <param name="mustGet">The clients that are promised it.</param>
+    /// <param name="sender">The instance that sends the message.</param>
+    /// <param name="group">The group of the message, if it has one.</param>
+    /// <param name="mayGet">Whether a client may get the message at the time when this function is called.</param>
+    /// <param name="mustGet">The clients that are promised the message.</param>
     public string Send(
         VirtualHub sender,
         string? group,
@@ -103,7 +103,7 @@ internal sealed class HubHistory(FaultRun run)
         }
     }
 
-    /// <summary>A client is owed nothing more, or nothing more of a group. What should have arrived by now counts as lost.</summary>
+    /// <summary>Ends the promises to a client, or only those of one group. A message that should have arrived by now counts as lost.</summary>
     public void Settle(VirtualClient client, string? group = null)
     {
         var owed = _owed.GetValueOrDefault(client) ?? [];
@@ -172,7 +172,10 @@ internal sealed class HubHistory(FaultRun run)
             );
     }
 
-    /// <summary>The report that an instance has vanished is not enough, because its messages follow if it returns.</summary>
+    /// <summary>
+    /// Whether a log has reported the loss of a message. A report that an instance has vanished is not enough, because its messages follow if the instance
+    /// returns.
+    /// </summary>
     private bool IsReported(Message message, VirtualHub owner) =>
         _reports.Exists(report =>
             report.At >= message.At - LogSeconds

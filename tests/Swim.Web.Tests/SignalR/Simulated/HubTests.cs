@@ -167,7 +167,7 @@ public sealed class HubTests
         _cluster.Within(1, () => !tool.Process.IsRunning);
         Assert.Equal(["from the tool"], client.Texts);
 
-        // What is still under way is lost.
+        // Ends the process at once, so that any message that is still under way is lost.
         void Exit()
         {
             tool.Machine.Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true));
@@ -290,7 +290,7 @@ public sealed class HubTests
         return (sender, client);
     }
 
-    /// <summary>The other ends do not notice.</summary>
+    /// <summary>Resets the connections of an instance, without telling their other ends.</summary>
     private void ResetConnectionsAt(VirtualHub hub)
     {
         hub.Machine.Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: false));

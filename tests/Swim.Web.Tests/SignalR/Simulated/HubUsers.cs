@@ -29,7 +29,7 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
 
     public int Count => _clients.Count;
 
-    /// <summary>Chooses the instance that puts a promise to the test, at the moment at which it begins.</summary>
+    /// <summary>Chooses the instance that tests a promise by sending a message as soon as the promise begins.</summary>
     public required Func<VirtualHub?> DrawSender { get; init; }
 
     private static CancellationToken None => CancellationToken.None;
@@ -160,7 +160,7 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
 
         void Changed(bool hasSucceeded)
         {
-            // An instance that cannot reach the client's treats the connection as closed.
+            // An instance that cannot reach the client's instance treats the connection as closed.
             bool MayFail() =>
                 hub != client.Hub
                 && (
@@ -211,7 +211,7 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
         Sent(sender, sender.Manager.SendGroupAsync(group, text, DrawArguments(), None), text);
     }
 
-    /// <summary>A few messages are longer than a datagram or a frame.</summary>
+    /// <summary>Returns random arguments. A few of them make a message longer than a datagram or a frame.</summary>
     private object[] DrawArguments() =>
         Cluster.Random.Next(20) == 0 ? [new string('x', Cluster.Draw([1200, 1200, 9000, 140_000]))] : [];
 

@@ -2,7 +2,9 @@ using Swim.Web.SignalR;
 
 namespace Swim.Web.Tests.SignalR;
 
-/// <summary>Stalls the reader of a backplane, by holding the turn of its extension on a thread of its own. Sends need no turn, so they continue.</summary>
+/// <summary>
+/// Stalls the reader of a backplane, by holding the lock of its extension on a separate thread. Sends do not need that lock, so they continue.
+/// </summary>
 public sealed class ReaderTap(HubServer server) : IAsyncDisposable
 {
     private TaskCompletionSource<Func<SwimMessage, bool>?> _resumed = new();
