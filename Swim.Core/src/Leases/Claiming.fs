@@ -270,7 +270,7 @@ let private judgePoll (step: LeaseContext<'Id>) (poll: Round<'Id>) : unit =
         step.WakeAt(poll.BeganAt.Plus PollTimeout)
 
 /// Sets the time of the first poll after the lease has become free.
-let private takeRank (step: LeaseContext<'Id>) (rank: int) : unit =
+let private scheduleFirstPoll (step: LeaseContext<'Id>) (rank: int) : unit =
     let pace = step.Pace
 
     let isFirst =
@@ -349,13 +349,13 @@ let private wait (step: LeaseContext<'Id>) : unit =
         // In a large cluster the job is left to the oldest members, which bounds the calls.
         if rank < Electorate.MaxVoters || Array.contains step.Self step.Voters then
             if step.Pace.FreeSince.IsNone then
-                takeRank step rank
+                scheduleFirstPoll step rank
 
             pollIfDue step rank
     | _ -> ()
 
 /// Records a voter's reply to the current poll or claim. A reply to an earlier round is ignored.
-let takeAnswer (step: LeaseContext<'Id>) (voter: 'Id) (id: int64) (reply: Reply<'Id> option) : unit =
+let onAnswer (step: LeaseContext<'Id>) (voter: 'Id) (id: int64) (reply: Reply<'Id> option) : unit =
     let answered (round: Round<'Id>) : Round<'Id> =
         { round with Replies = struct (voter, reply) :: round.Replies }
 

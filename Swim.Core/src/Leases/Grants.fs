@@ -82,7 +82,7 @@ let private withPeers (state: LeaseState<'Id>) (tenure: Tenure<'Id>) (peers: Pee
         Role = Role.Holding { next with Until = supportedUntil state next }
     }
 
-let takeGrant
+let onGrant
     (step: LeaseContext<'Id>)
     (voter: 'Id)
     (renewal: Request<'Id>)

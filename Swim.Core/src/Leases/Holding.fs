@@ -44,7 +44,7 @@ let private renew (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : unit =
                 }
 
         step.Role <- Role.Holding { tenure with Peers = Array.map renewed addressees }
-        takeGrant step step.Self renewal step.HolderNow (Voting.decide step step.Self renewal)
+        onGrant step step.Self renewal step.HolderNow (Voting.decide step step.Self renewal)
 
 /// R24.2: asks for the witness vote, which breaks a tie, when no quorum has granted a renewal for three seconds. The other half of the voters asks only after
 /// its promises have ended, so a holder that reaches the witness keeps its lease. A lease whose progress is reported checks only after half of the lease time,

@@ -73,15 +73,15 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
         if request.PromiseTime <= Voting.MaxPromiseTime then
             step.Emit(LeaseEffect.Answer(Voting.decide step sender request))
     | LeaseEvent.Answered(voter, ticket, reply) ->
-        Option.iter (Voting.takeReply step voter) reply
+        Option.iter (Voting.onReply step voter) reply
 
         match ticket with
-        | Ticket.OfRound id -> Claiming.takeAnswer step voter id reply
+        | Ticket.OfRound id -> Claiming.onAnswer step voter id reply
         | Ticket.OfRelease true -> step.State <- { step.State with OpenReleases = state.OpenReleases - 1 }
         | Ticket.OfRelease false -> ()
     | LeaseEvent.RenewalAnswered(voter, renewal, sentAt, reply) ->
-        Voting.takeReply step voter reply
-        Grants.takeGrant step voter renewal sentAt reply
+        Voting.onReply step voter reply
+        Grants.onGrant step voter renewal sentAt reply
     | LeaseEvent.JobAdded -> step.State <- { state with Jobs = state.Jobs + 1 }
     | LeaseEvent.JobRemoved -> step.State <- { state with Jobs = state.Jobs - 1 }
     | LeaseEvent.RunBegins number ->
@@ -98,7 +98,7 @@ let private handle (step: LeaseContext<'Id>) (event: LeaseEvent<'Id>) : unit =
     | LeaseEvent.MayRepeatRunOf other ->
         if Reconfiguring.mayRepeatRunOf step other then
             step.Emit LeaseEffect.Accepted
-    | LeaseEvent.Reported progress -> Voting.takeProgress step progress
+    | LeaseEvent.Reported progress -> Voting.storeProgress step progress
 
 /// Applies the witness votes that were won (R24.2) and the renewals that were repeated (R22.11) since the last step.
 let private catchUp (before: LeaseState<'Id>) (input: LeaseInput<'Id>) : LeaseState<'Id> =

@@ -79,7 +79,7 @@ let addressees (step: LeaseContext<'Id>) : 'Id[] =
     all.ToArray()
 
 /// R22.6: stores a progress report if it is from a later holder than the known report, or is a later report of the same holder.
-let takeProgress (step: LeaseContext<'Id>) (progress: ILeaseProgress) : unit =
+let storeProgress (step: LeaseContext<'Id>) (progress: ILeaseProgress) : unit =
     let isNewer (known: ILeaseProgress) : bool =
         progress.Number > known.Number
         || (progress.Number = known.Number && progress.Sequence > known.Sequence)
@@ -87,7 +87,7 @@ let takeProgress (step: LeaseContext<'Id>) (progress: ILeaseProgress) : unit =
     if Option.forall isNewer step.State.Progress && isPlausible step progress.Number then
         step.State <- { step.State with Progress = Some progress }
 
-let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) : unit =
+let private applyNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) : unit =
     match news.Electorate with
     | Some electorate when
         Electorate.isNewer news.Electorate step.State.Electorate
@@ -106,7 +106,7 @@ let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) :
             if Array.contains other news.Ended then
                 noteEnded step other)
 
-    Option.iter (takeProgress step) news.Progress
+    Option.iter (storeProgress step) news.Progress
     let others = step.Roster.Stopping |> List.filter (fun other -> other <> sender)
 
     step.Roster <-
@@ -124,20 +124,20 @@ let private takeNews (step: LeaseContext<'Id>) (sender: 'Id) (news: News<'Id>) :
                     others
         }
 
-let takeReply (step: LeaseContext<'Id>) (sender: 'Id) (reply: Reply<'Id>) : unit =
+let onReply (step: LeaseContext<'Id>) (sender: 'Id) (reply: Reply<'Id>) : unit =
     noteNumber step reply.HighestNumber
-    takeNews step sender reply.News
+    applyNews step sender reply.News
 
 /// Records which lease number was released last, and ends a promise for that number. Each request carries the number, because the successor's claim may arrive
 /// before the release itself.
-let private takeReleased (step: LeaseContext<'Id>) (released: int64) : unit =
+let private noteReleased (step: LeaseContext<'Id>) (released: int64) : unit =
     if released > step.Vote.Released && isPlausible step released then
         step.Vote <- { step.Vote with Released = released }
 
     if step.Vote.Promise |> Option.exists (fun promise -> promise.Number = released) then
         step.Vote <- { step.Vote with Promise = None }
 
-let private takeRelease (step: LeaseContext<'Id>) (sender: 'Id) (release: Request<'Id>) : unit =
+let private onRelease (step: LeaseContext<'Id>) (sender: 'Id) (release: Request<'Id>) : unit =
     if
         step.Vote.Promise
         |> Option.exists (fun promise -> promise.To = sender && promise.Number <= release.Number)
@@ -179,8 +179,8 @@ let private yieldToEqual (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request
 let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply<'Id> =
     let isOutdated = Electorate.isNewer step.State.Electorate asked.News.Electorate
     yieldToEqual step sender asked
-    takeNews step sender asked.News
-    takeReleased step asked.Released
+    applyNews step sender asked.News
+    noteReleased step asked.Released
 
     if asked.Kind <> RequestKind.Poll then
         noteNumber step asked.Number
@@ -205,7 +205,7 @@ let decide (step: LeaseContext<'Id>) (sender: 'Id) (asked: Request<'Id>) : Reply
     match asked.Kind with
     | RequestKind.Claim
     | RequestKind.Renew when isGranted -> promiseTo step sender asked
-    | RequestKind.Release -> takeRelease step sender asked
+    | RequestKind.Release -> onRelease step sender asked
     | _ -> ()
 
     {

@@ -63,8 +63,8 @@ internal sealed class ReadinessCheck(
 
             hasPassed |= _failure is null;
             var isWarmingUp = !hasPassed && clock.GetElapsedTime(startedAt) < MaxWarmUpTime;
-            var pause = isWarmingUp && WarmUpPeriod < period ? WarmUpPeriod : period;
-            await Task.Delay(pause, clock, stop).ConfigureAwait(false);
+            var interval = isWarmingUp && WarmUpPeriod < period ? WarmUpPeriod : period;
+            await Task.Delay(interval, clock, stop).ConfigureAwait(false);
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
 
     // The groups from which this member stands back until the backoff ends.
     private readonly HashSet<KeyGroup> _avoided = [];
-    private long _pause;
+    private long _backoff;
     private AwakeTime _backoffEndsAt = AwakeTime.LongAgo;
     private AwakeTime _logAt;
 
@@ -106,10 +106,11 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
         if (Now >= _backoffEndsAt)
         {
             _avoided.Clear();
-            _pause = Now - _backoffEndsAt < BackoffMemory ? Math.Min(2 * _pause, MaxBackoff) : FirstBackoff;
+            _backoff =
+                Now - _backoffEndsAt < BackoffMemory ? Math.Min(2 * _backoff, MaxBackoff) : FirstBackoff;
         }
 
-        _backoffEndsAt = Now + _pause;
+        _backoffEndsAt = Now + _backoff;
         _avoided.Add(group);
 
         // Stand back from all groups if most workers fail, because this member would otherwise have the least load and get one group after the other.

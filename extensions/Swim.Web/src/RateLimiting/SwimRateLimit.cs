@@ -128,7 +128,7 @@ public sealed class SwimRateLimit
 
     /// <summary>Creates a limiter with a limit on concurrent requests that all instances share, for example for a Polly pipeline.</summary>
     /// <param name="options">The options, which should be the same at all instances.</param>
-    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name and period share one count.</returns>
+    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name share one count.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public RateLimiter CreateConcurrencyLimiter(ConcurrencyLimiterOptions options) =>
         new KeylessLimiter(_source, LimiterOptions.Of(options));

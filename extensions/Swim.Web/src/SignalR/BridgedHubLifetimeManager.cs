@@ -8,7 +8,7 @@ namespace Swim.Web.SignalR;
 /// <summary>
 /// Connects one hub to Swim's backplane and to the application's former backplane. Each connection is known to both, and each message is sent through
 /// both. A client gets a message once, because an instance with both backplanes ignores Swim's copy, which has the
-/// <see cref="IFormerBackplane.Mark"/>. So no sender needs to know which backplanes another instance has.
+/// <see cref="IFormerBackplane.BridgedId"/>. So no sender needs to know which backplanes another instance has.
 /// </summary>
 internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>, IFormerBackplane
     where THub : Hub
@@ -45,7 +45,7 @@ internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>
 
     /// <summary>
     /// Sends to one connection through both backplanes. Swim's method for several connections is used, because its method for one connection writes
-    /// to a local client without checking for <see cref="IFormerBackplane.Mark"/>.
+    /// to a local client without checking for <see cref="IFormerBackplane.BridgedId"/>.
     /// </summary>
     public override Task SendConnectionAsync(
         string connectionId,
@@ -139,7 +139,7 @@ internal sealed class BridgedHubLifetimeManager<THub> : HubLifetimeManager<THub>
         ArgumentNullException.ThrowIfNull(connectionId);
 
         // Leaving a group that no client has joined changes nothing, but an instance of any release answers whether it has the connection.
-        var probe = new GroupChange(_hub.Name, connectionId, IFormerBackplane.Mark, IsAdded: false);
+        var probe = new GroupChange(_hub.Name, connectionId, IFormerBackplane.BridgedId, IsAdded: false);
         var isOnSwim =
             _hub.Find(connectionId) is not null
             || await TryAtPeerAsync(probe, CancellationToken.None).ConfigureAwait(false);

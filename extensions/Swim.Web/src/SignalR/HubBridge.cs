@@ -10,7 +10,7 @@ internal interface IFormerBackplane
     /// A false connection id that ends the excluded ids of a message which was also sent through the former backplane. An instance that has the
     /// former backplane ignores the message. Any other instance, of any release, takes the id for an unknown connection.
     /// </summary>
-    const string Mark = "swim:bridged";
+    const string BridgedId = "swim:bridged";
 
     /// <summary>Repeats in the former backplane a group change that another instance has made for a connection of this instance.</summary>
     Task ChangeGroupAsync(GroupChange change);

@@ -106,7 +106,7 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
     /// <summary>Writes a message to its receivers at this instance, without waiting for them. Returns null if the message was written to no receiver.</summary>
     public SharedMessage? Deliver(Delivery delivery)
     {
-        if (Former is not null && delivery.Excluded is [.., IFormerBackplane.Mark])
+        if (Former is not null && delivery.Excluded is [.., IFormerBackplane.BridgedId])
         {
             return null;
         }

@@ -260,7 +260,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
     )
     {
         string[] excludedIds = excluded is { Count: > 0 } ? [.. NotEmpty(excluded)] : [];
-        excludedIds = _hub.Former is null ? excludedIds : [.. excludedIds, IFormerBackplane.Mark];
+        excludedIds = _hub.Former is null ? excludedIds : [.. excludedIds, IFormerBackplane.BridgedId];
         var address = new Delivery(_hub.Name, kind, names, excludedIds, []);
         return _backplane
             .SendAsync(_hub, _protocols, address, new InvocationMessage(method, args))

@@ -93,9 +93,9 @@ internal sealed class RequestForwarder(
             return true;
         }
 
-        var patience = destination.Retries;
+        var retries = destination.Retries;
         var wasCorrected = false;
-        waits.Begin(patience);
+        waits.Begin(retries);
         ResetResponse(context);
 
         while (true)
@@ -121,7 +121,7 @@ internal sealed class RequestForwarder(
 
             if (request.Body?.TryRewind() == false)
             {
-                await waits.GiveUpAsync(context, patience, obstacle).ConfigureAwait(false);
+                await waits.GiveUpAsync(context, retries, obstacle).ConfigureAwait(false);
                 return true;
             }
 
@@ -131,7 +131,7 @@ internal sealed class RequestForwarder(
             wasCorrected |= isNews;
             destination = corrected;
 
-            if (!isNews && !await waits.TryWaitAsync(context, patience, obstacle, map).ConfigureAwait(false))
+            if (!isNews && !await waits.TryWaitAsync(context, retries, obstacle, map).ConfigureAwait(false))
             {
                 return true;
             }

@@ -52,9 +52,9 @@ internal sealed class RetryWaits(
             MaxBackoff,
             remaining,
         ];
-        var pause = WaitForChangeAsync(map, bounds.Min(), context.RequestAborted);
-        _testHost?.NoteWait(pause, "a request that is to be forwarded", isBrief: true);
-        await pause.ConfigureAwait(false);
+        var waiting = WaitForChangeAsync(map, bounds.Min(), context.RequestAborted);
+        _testHost?.NoteWait(waiting, "a request that is to be forwarded", isBrief: true);
+        await waiting.ConfigureAwait(false);
         return true;
     }
 
@@ -64,9 +64,9 @@ internal sealed class RetryWaits(
         return OwnAnswer.Unavailable.WriteAsync(context);
     }
 
-    private async Task WaitForChangeAsync(OwnershipMap? map, TimeSpan pause, CancellationToken aborted)
+    private async Task WaitForChangeAsync(OwnershipMap? map, TimeSpan backoff, CancellationToken aborted)
     {
-        using var timeout = new CancellationTokenSource(pause, clock);
+        using var timeout = new CancellationTokenSource(backoff, clock);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, aborted);
         Interlocked.Increment(ref _waiting);
 

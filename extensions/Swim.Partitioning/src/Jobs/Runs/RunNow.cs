@@ -23,7 +23,7 @@ internal sealed class RunNow(JobCalls calls)
         var began = TimeProvider.System.GetTimestamp();
 
         // The interval grows, because each round calls all members that have jobs. The wait is in real time, so that a test's clock need not advance.
-        for (var pause = AskInterval; ; pause = pause < AskTimeout / 4 ? 2 * pause : pause)
+        for (var backoff = AskInterval; ; backoff = backoff < AskTimeout / 4 ? 2 * backoff : backoff)
         {
             // The last attempt begins after the limit, so that a pause of this process does not use the time up.
             var waited = TimeProvider.System.GetElapsedTime(began);
@@ -43,7 +43,7 @@ internal sealed class RunNow(JobCalls calls)
                     );
             }
 
-            await Task.Delay(pause, stop).ConfigureAwait(false);
+            await Task.Delay(backoff, stop).ConfigureAwait(false);
         }
     }
 
