@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Caching.Tests;
@@ -202,6 +203,40 @@ public sealed class LoadTests
                 _ => PriceAsync(key, second),
                 cancellationToken: Deadline.Token
             );
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_thread_does_not_keep_the_state_of_its_last_read(bool isCancelled)
+    {
+        await using var only = await Instance.StartAsync();
+        await only.GetAsync("a1", "cached");
+
+        var state = Read();
+        GC.Collect();
+
+        Assert.False(state.IsAlive);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference Read()
+        {
+            var own = new object();
+            var failure = Record.Exception(() =>
+                only
+                    .Cache.GetOrCreateAsync(
+                        "a1",
+                        own,
+                        static (_, _) => ValueTask.FromResult("loaded"),
+                        cancellationToken: new(isCancelled)
+                    )
+                    .AsTask()
+                    .GetAwaiter()
+                    .GetResult()
+            );
+            Assert.Equal(isCancelled, failure is OperationCanceledException);
+            return new WeakReference(own);
+        }
     }
 
     [Fact]

@@ -141,7 +141,6 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         // A load that this caller has joined may be complete already, and its value is no hit.
         if (!result.IsCompletedSuccessfully || !(thread.HasHit || read.HasLoaded))
         {
-            read.Detach();
             return FinishAsync(result, read, options, cancellationToken);
         }
 
@@ -213,7 +212,6 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         /// <summary>Whether the factory of this caller has run.</summary>
         public bool HasLoaded { get; protected set; }
 
-        /// <summary>It is null while no read uses this object.</summary>
         protected ClusterHybridCache? Cache { get; set; }
 
         protected bool NeedsContext { get; set; }
@@ -275,7 +273,8 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
             IEnumerable<string>? tags
         )
         {
-            var read = _spare is { Cache: null } idle ? idle : _spare = new();
+            var read = _spare ?? new();
+            _spare = null;
             (read.Cache, read.Key, read.Tags, read._loader) = (cache, key, tags, loader);
             read.NeedsContext = loader.FactoryWithContext is not null;
             return read;
@@ -285,11 +284,9 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         public void Return()
         {
-            (Cache, Key, Tags, _loader, HasLoaded) = (null, null!, null, default, false);
+            (Cache, Key, Tags, _loader, HasLoaded) = (null, "", null, default, false);
+            _spare = this;
         }
-
-        /// <summary>Keeps the thread from using this object again, because Microsoft's cache may still need it for a load.</summary>
-        public void Detach() => _spare = _spare == this ? null : _spare;
 
         protected override ValueTask<T> CallFactoryAsync(object? context, CancellationToken stop) =>
             context is null
