@@ -24,8 +24,8 @@ public sealed class HandoverBytesTests
     }
 
     [Theory]
-    [InlineData("010100000001", "Compare Joining")]
-    [InlineData("020300000001", "Take Left")]
+    [InlineData("010100000001", "Compare Fetching")]
+    [InlineData("020300000001", "Store Left")]
     [InlineData("030000000001", "Ages None")]
     [InlineData("040000000001", "Collect None")]
     [InlineData("050000000001", "News None")]
