@@ -8,6 +8,7 @@ using Swim.Host;
 
 namespace Swim.Caching.Tests;
 
+/// <summary>A read of the cache asks the clock once, and the memory reuses that value. The tests call such a value a reading.</summary>
 public sealed class MemoryClockTests
 {
     private static readonly DateTimeOffset LongAgo = DateTimeOffset.UnixEpoch;

@@ -1,4 +1,5 @@
-/// R14.10 and R14.11: what ends a roll call, and how long it lasts if nothing does.
+/// R14.10 and R14.11: a member that hears nobody pings all others before it suspects any, which is a roll call.
+/// These tests check what ends a roll call, and how long it lasts if nothing does.
 module Swim.Core.Tests.PatienceRules
 
 open Expecto

@@ -37,7 +37,7 @@ public sealed partial class SwimInstance<TIdentity>
         _effects.End();
     }
 
-    /// <summary>Sets a key with at least this version, also after the leave.</summary>
+    /// <summary>Sets a key, also after the leave. The value's version is at least <paramref name="time"/>.</summary>
     /// <param name="isPastLimit">R17.10: whether the write may exceed the size limit that applies to the application's writes.</param>
     internal void SetStateAt(
         ulong time,

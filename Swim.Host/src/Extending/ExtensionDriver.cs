@@ -10,6 +10,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
     // The most callbacks that the worker runs before it lets the timers and the other work of its queue run.
     private const int MaxCallbacksInRow = 16;
 
+    // If the time of day jumps this far ahead of the monotonic clock, the machine may have been suspended.
     private const long MinSleep = TimeSpan.TicksPerSecond;
 
     private static readonly LockRank Rank = typeof(T).IsAssignableTo(typeof(IInnerExtension))
@@ -68,8 +69,10 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
 
     public Moment Now { get; private set; }
 
+    /// <summary>The ticks for which the machine may have been suspended so far.</summary>
     public long Slept { get; private set; }
 
+    /// <summary>When the machine last resumed.</summary>
     public long WokeAt { get; private set; }
 
     MemberView IExtensionEffects.View => _view ??= Member.View;

@@ -3,7 +3,7 @@ using System.Text.Unicode;
 
 namespace Swim.Host;
 
-/// <summary>Checks what other members reply to the calls of pages, so that one bad reply cannot fail an answer that has other pages too.</summary>
+/// <summary>Validates the replies that other members send for pages of the dashboard, so that a bad reply for one page cannot fail the other pages.</summary>
 internal static class PageReplies
 {
     // The deepest nesting of a reply. Readers and writers of JSON stop at 64 levels, and a reply is embedded in further levels.

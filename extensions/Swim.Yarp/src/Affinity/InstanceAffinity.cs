@@ -34,7 +34,7 @@ internal sealed class InstanceAffinity(
     // From .NET 11 on, a client names its connection here when it refreshes its login.
     private const string RefreshHeader = "X-SignalR-Connection-Token";
 
-    private readonly PassedConnections _passed = new(directory);
+    private readonly PassedConnections _passedConnections = new(directory);
 
     // The session cookie's settings; null unless sessions are in memory, because every instance can read the sessions of a shared store.
     private readonly CookieBuilder? _session =
@@ -81,7 +81,7 @@ internal sealed class InstanceAffinity(
         if (
             !IsStopping
             || ConnectionTokenIn(request, out _) is null
-            || _passed.TryAdmit(context)
+            || _passedConnections.TryAdmit(context)
             || !HttpMethods.IsGet(request.Method)
             || request.Headers.Upgrade.Count > 0
             || $"{request.Headers.Accept}".Contains("text/event-stream", StringComparison.OrdinalIgnoreCase)
@@ -108,12 +108,12 @@ internal sealed class InstanceAffinity(
         }
 
         context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
-        return _passed.PassAsync(context, forward);
+        return _passedConnections.PassAsync(context, forward);
     }
 
     /// <summary>Whether a request negotiates a connection to a hub, or belongs to one.</summary>
     public static bool IsForHub(HttpRequest request) =>
-        IsNegotiation(request) || HubTokenIn(request) is not null;
+        IsNegotiation(request) || ConnectionTokenIn(request) is not null;
 
     /// <summary>Prepares a request that runs here: strips the instance's token from the connection token, and arranges for the session's cookie.</summary>
     public void Accept(HttpContext context)
@@ -169,7 +169,7 @@ internal sealed class InstanceAffinity(
             ? token
             : null;
 
-    private static string? HubTokenIn(HttpRequest request) =>
+    private static string? ConnectionTokenIn(HttpRequest request) =>
         ConnectionTokenIn(request, out _) ?? RefreshTokenIn(request);
 
     private static string? ConnectionTokenIn(HttpRequest request, out int prefixAt)
@@ -206,9 +206,9 @@ internal sealed class InstanceAffinity(
     private async ValueTask<Destination.Home?> FindNamedHomeAsync(HttpContext context)
     {
         var request = context.Request;
-        var ofConnection = HubTokenIn(request);
-        var ofHub = ofConnection ?? TokenIn(request, CircuitCookie);
-        var token = ofHub ?? SessionTokenIn(request);
+        var connectionToken = ConnectionTokenIn(request);
+        var hubToken = connectionToken ?? TokenIn(request, CircuitCookie);
+        var token = hubToken ?? SessionTokenIn(request);
 
         if (
             token is null
@@ -222,9 +222,9 @@ internal sealed class InstanceAffinity(
 
         // A client that skips the negotiation begins with a WebSocket, and shows only its session.
         var isConnecting = IsNegotiation(request) || request.Headers.SecWebSocketVersion.Count > 0;
-        var home = new Destination.Home(instance, IsOfSession: ofHub is null && !isConnecting)
+        var home = new Destination.Home(instance, IsOfSession: hubToken is null && !isConnecting)
         {
-            IsOfHub = ofConnection is not null && HttpMethods.IsGet(request.Method),
+            IsOfHub = connectionToken is not null && HttpMethods.IsGet(request.Method),
         };
         return directory.IsGone(home) ? null : home;
     }

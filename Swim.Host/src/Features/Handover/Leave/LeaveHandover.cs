@@ -6,7 +6,7 @@ namespace Swim.Host;
 /// <item>A member with data begins with a <see cref="RoundBeforeLeave"/>, for members of earlier releases.</item>
 /// <item>The <see cref="LeaveRound"/> after the leave hands over the leave itself, the recent leaves of others, and all data.</item>
 /// <item>While the application stops, a further <see cref="LeaveRound"/> follows each of its writes.</item>
-/// <item>If a round fails meanwhile, further ones follow, because they cost the stop no time. The log names the data only when the stop ends.</item>
+/// <item>A round that fails is repeated while the application stops. Data that is still unconfirmed at the end of the stop is logged.</item>
 /// </list>
 /// </summary>
 internal sealed class LeaveHandover(
