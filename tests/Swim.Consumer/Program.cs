@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Swim;
+using Swim.Caching;
 using Swim.Host;
 using Swim.Partitioning;
 
@@ -70,7 +71,7 @@ await using (var bob = SwimNode.Start(Options(alice.LocalEndPoint), new Messages
 Console.WriteLine($"recorded: {new FileInfo(recording).Length > 100}");
 File.Delete(recording);
 
-var services = new ServiceCollection();
+var services = new ServiceCollection().AddLogging();
 services.AddSwim(swim => swim.Bind = "127.0.0.1:0").AddClusterCache();
 
 await using (var provider = services.BuildServiceProvider())
