@@ -1,4 +1,4 @@
-/// R14.10 and R14.11: a member that hears nobody pings all others before it suspects any, which is a roll call.
+/// R14.10 and R14.11: in a roll call, a member whose helpers were silent pings all others to find out whether it is cut off.
 /// These tests check what ends a roll call, and how long it lasts if nothing does.
 module Swim.Core.Tests.PatienceRules
 
