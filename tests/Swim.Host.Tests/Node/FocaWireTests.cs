@@ -22,7 +22,14 @@ public sealed class FocaWireTests : NodeTests
 
         // A member that waits for a late seed checks its port with an empty datagram, which the seed would count as refused.
         var second = Cluster.Start(Options with { AloneAfter = TimeSpan.Zero }, stores[1], first);
-        var third = Cluster.Start(Options, stores[2], second);
+
+        // By default, a broadcast is sent in four packets, and on a busy machine all can go to the second member, whose answers to the
+        // repeated join come in a burst. Without the multiplier, it is sent in 255, which include a probe of the first member.
+        var repeating = Options with
+        {
+            Config = Options.Config with { TransmissionMultiplier = 0 },
+        };
+        var third = Cluster.Start(repeating, stores[2], second);
         await first.SeesAsync(second, third);
         await third.SeesAsync(first, second);
 
