@@ -110,10 +110,10 @@ let private revive (step: LeaseContext<'Id>) (other: 'Id) : unit =
 let private forgetOthers (step: LeaseContext<'Id>) : unit =
     let roster = step.Roster
 
-    let isRelevant (struct (departed: 'Id, _: AwakeTime)) : bool =
+    let inline isRelevant (struct (departed: 'Id, _: AwakeTime)) : bool =
         existsOfInterest step (fun other -> other = departed)
 
-    let isCandidate (other: 'Id) : bool = Array.contains other step.Candidates
+    let inline isCandidate (other: 'Id) : bool = Array.contains other step.Candidates
 
     if
         not (
@@ -132,12 +132,12 @@ let private forgetOthers (step: LeaseContext<'Id>) : unit =
 let private noteDoubted (step: LeaseContext<'Id>) : unit =
     let known = step.Roster.Doubted
 
-    let isDoubted (voter: 'Id) : bool =
+    let inline isDoubted (voter: 'Id) : bool =
         voter <> step.Self
         && (step.Is(Facts.Suspected, voter) || not (step.Is(Facts.Active, voter)))
 
-    let isNoted (voter: 'Id) : bool = isDoubted voter = isIn known voter
-    let isVoter (struct (departed: 'Id, _: AwakeTime)) : bool = Array.contains departed step.Voters
+    let inline isNoted (voter: 'Id) : bool = isDoubted voter = isIn known voter
+    let inline isVoter (struct (departed: 'Id, _: AwakeTime)) : bool = Array.contains departed step.Voters
 
     if not (Array.forall isNoted step.Voters && List.forall isVoter known) then
         let doubted =

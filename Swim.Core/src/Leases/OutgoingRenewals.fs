@@ -14,7 +14,7 @@ type internal RenewalStage =
     /// The voter has granted the renewal, and each exchange repeats it without naming it.
     | Stands = 2
 
-[<Struct; NoEquality; NoComparison>]
+[<ReferenceEquality>]
 type internal OutgoingRenewal<'Renewal> =
     {
         Renewal: 'Renewal
@@ -93,21 +93,20 @@ module internal Outgoing =
         (before: RenewalStage)
         (after: RenewalStage)
         : struct (OutgoingRenewals<'Lease, 'Renewal> * 'Renewal list) =
-        let mutable renewals = state.Renewals
+        // A builder copies each node of the tree once, and not once for each of the leases.
+        let renewals = state.Renewals.ToBuilder()
 
         let moved =
             [
                 for lease in leases do
                     match tryFind state lease with
-                    | ValueSome found when found.Stage = before -> lease, found
+                    | ValueSome found when found.Stage = before ->
+                        renewals[lease] <- { found with Stage = after; StoodUntil = repeatedIn state lease }
+                        found.Renewal
                     | _ -> ()
             ]
 
-        for lease, found in moved do
-            renewals <-
-                renewals.SetItem(lease, { found with Stage = after; StoodUntil = repeatedIn state lease })
-
-        struct ({ state with Renewals = renewals }, [ for _, found in moved -> found.Renewal ])
+        struct ({ state with Renewals = renewals.ToImmutable() }, moved)
 
     /// Records the sending of the next exchange, which withdraws the leases in `Withdrawn` and names the due renewals of `named`.
     let send

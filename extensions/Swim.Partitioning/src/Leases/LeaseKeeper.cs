@@ -264,9 +264,12 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
         if (!ReferenceEquals(before.Electorate, state.Electorate))
         {
-            foreach (var voter in Electorate.members(state.Electorate).Where(voter => voter != state.Self))
+            foreach (var voter in Electorate.members(state.Electorate))
             {
-                _links.To(voter);
+                if (voter != state.Self)
+                {
+                    _links.To(voter);
+                }
             }
         }
 

@@ -90,6 +90,13 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// <param name="mayBegin">Whether a worker may begin now (R22.16).</param>
     public AwakeTime Step(IReadOnlySet<string> keys, long number, bool mayBegin)
     {
+        // With few keys, most groups are empty, and each change of a group's lease takes a step.
+        if (keys.Count == 0 && _workers.Count == 0)
+        {
+            (Stuck, Failing, Finished) = ([], [], 0);
+            return AwakeTime.Never;
+        }
+
         foreach (
             var (key, worker) in _workers.Where(one => !keys.Contains(one.Key) || one.Value.Number != number)
         )
