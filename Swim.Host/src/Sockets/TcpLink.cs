@@ -97,8 +97,7 @@ internal sealed class TcpLink(
             else if (isReady)
             {
                 ConnectBy = null;
-                _connectError = (SocketError)
-                    Socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
+                _connectError = ConnectResult.Of(Socket, remote);
             }
             else if (now >= ConnectBy)
             {

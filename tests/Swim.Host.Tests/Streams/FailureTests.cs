@@ -28,6 +28,26 @@ public sealed class FailureTests
     }
 
     [Fact]
+    public void R16_9_A_connection_that_reaches_its_own_socket_is_refused()
+    {
+        Needs.Linux("a socket that connects to itself");
+
+        // The test chooses the source port, because the system chooses the dialed port only once in thousands of attempts.
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var closedPort = (IPEndPoint)socket.LocalEndPoint!;
+        socket.Connect(closedPort);
+
+        var connection = new StreamConnection(new(), isIncoming: false, TimeSpan.Zero);
+        var link = new TcpLink(connection, closedPort, telemetry: null!, network: null) { Socket = socket };
+        link.Expect(NodeIdentity.Unknown(closedPort), StreamPurpose.Announce);
+        link.Connect(IPAddress.Loopback, isReady: true, TimeSpan.Zero);
+
+        Assert.True(connection.IsClosed);
+        Assert.True(link.FailureWithin(Deadline.Generous)?.IsRefusal);
+    }
+
+    [Fact]
     public async Task Copies_leave_half_of_the_connections_to_probes()
     {
         await using var sender = new TestStreams(new() { MaxOutgoing = 2 });

@@ -26,7 +26,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     // Only the socket thread uses these fields.
     private ReadOnlyMemory<byte> _unwritten;
     private SocketError _writeError;
-    private bool _isConnecting;
+    private IPEndPoint? _connectingTo;
 
     public ChannelSocket(MessengerDriver driver, SocketThread thread, StreamTransport streams)
     {
@@ -36,9 +36,9 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         _write = Write;
     }
 
-    public bool WantsToRead => !_isConnecting && !_isClosed;
+    public bool WantsToRead => _connectingTo is null && !_isClosed;
 
-    public bool WantsToWrite => (_isConnecting || !_unwritten.IsEmpty) && !_isClosed;
+    public bool WantsToWrite => (_connectingTo is not null || !_unwritten.IsEmpty) && !_isClosed;
 
     /// <summary>Begins to connect on the socket thread. The caller must hold the driver's lock.</summary>
     public void Connect(ChannelConnection connection, IPEndPoint remote)
@@ -127,9 +127,9 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
     {
         try
         {
-            if (_isConnecting)
+            if (_connectingTo is { } remote)
             {
-                EndConnecting();
+                EndConnecting(remote);
             }
             else if (!_isClosed && _writeError == SocketError.Success)
             {
@@ -159,7 +159,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
                 _socket = socket;
             }
 
-            _isConnecting = true;
+            _connectingTo = remote;
             _thread.Add(socket, this);
             socket.Blocking = false;
             socket.NoDelay = true;
@@ -183,10 +183,10 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         }
     }
 
-    private void EndConnecting()
+    private void EndConnecting(IPEndPoint remote)
     {
-        _isConnecting = false;
-        var error = (SocketError)_socket!.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
+        _connectingTo = null;
+        var error = ConnectResult.Of(_socket!, remote);
 
         if (error != SocketError.Success)
         {
