@@ -113,8 +113,8 @@ public sealed class FloodTests : NodeTests
         // A notice has no checksum, so it would be no junk after some of its bits are flipped.
         var packets = Array.FindAll(copies, copy => copy[Envelope.TagSize] != Envelope.NoticeKind);
         var junk = Flood.OfJunk(packets, Plain.Config.MaxPacketSize);
-        var upsets = Upsets();
-        var sent = await AssertUnharmedAsync(nodes, () => Flood.RunAsync(nodes[0], junk), 32 << 20);
+        var (upsets, empty) = (Upsets(), 0L);
+        var sent = await AssertUnharmedAsync(nodes, () => Flood.RunAsync(nodes[0], NextJunk), 32 << 20);
         Assert.Equal(upsets, Upsets());
         Assert.All(nodes, node => Assert.Equal(2, node.Members.Count));
 
@@ -122,7 +122,10 @@ public sealed class FloodTests : NodeTests
         var (total, eighth) = (nodes[0].Statistics, (sent / 8) + 1);
         var (reasons, refused) = (total.PacketsRefused, total.PacketsRefused.Values.Sum());
         Assert.InRange(total.PacketsReceived, 1, sent + relay.PassedOn);
-        Assert.InRange(total.PacketsReceived - total.ReceiveQueueDrops - refused, 1, eighth + relay.PassedOn);
+
+        // R20.11: a member ignores an empty datagram, and does not count it as refused.
+        var harmless = eighth + relay.PassedOn + empty;
+        Assert.InRange(total.PacketsReceived - total.ReceiveQueueDrops - refused, 1, harmless);
         Assert.InRange(refused, total.PacketsReceived / 2, 7 * eighth);
         Assert.InRange(reasons[SwimError.DataTooBig], 1, eighth);
         Assert.InRange(reasons[SwimError.Decode], 1, 6 * eighth);
@@ -135,6 +138,13 @@ public sealed class FloodTests : NodeTests
             reasons.ToDictionary(pair => $"{pair.Key}", pair => pair.Value),
             Cluster.Log.RefusedByReason
         );
+
+        byte[] NextJunk(long number)
+        {
+            var datagram = junk(number);
+            empty += datagram.Length == 0 ? 1 : 0;
+            return datagram;
+        }
 
         int Upsets() =>
             Cluster
