@@ -10,7 +10,7 @@ let private TimeAfterEnd = LeaseState.Second
 let rec timeIn (departures: struct ('Id * AwakeTime) list) (other: 'Id) : AwakeTime =
     match departures with
     | [] -> AwakeTime.Never
-    | struct (departed, at) :: rest -> if isSame departed other then at else timeIn rest other
+    | struct (departed, at) :: rest -> if departed = other then at else timeIn rest other
 
 let isIn (departures: struct ('Id * AwakeTime) list) (other: 'Id) : bool =
     (timeIn departures other).IsBefore AwakeTime.Never

@@ -13,7 +13,7 @@ let rec private replyIn (replies: struct ('Id * Reply<'Id> option) list) (other:
     match replies with
     | [] -> None
     | struct (sender, reply) :: rest ->
-        if reply.IsSome && isSame sender other then reply else replyIn rest other
+        if reply.IsSome && sender = other then reply else replyIn rest other
 
 let replyOf (round: Round<'Id>) (other: 'Id) : Reply<'Id> option = replyIn round.Replies other
 

@@ -7,7 +7,7 @@ open Swim.Core.Leases.Departures
 let positionOf (peers: Peer<'Id>[]) (other: 'Id) : int =
     let mutable index = peers.Length - 1
 
-    while index >= 0 && not (isSame peers[index].Member other) do
+    while index >= 0 && peers[index].Member <> other do
         index <- index - 1
 
     index
