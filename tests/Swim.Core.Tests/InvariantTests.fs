@@ -272,6 +272,49 @@ let private eventTests =
                 Expect.contains (Checks.broken (breaks (sane ()))) "EventsTellEveryChange" "by its name"
     ]
 
+/// R12.15: a member with an update in its backlog acknowledges the Ping of a member that it has forgotten.
+let private ackForForgotten () : Observation<TestId> =
+    let core = Given.knowingWith Given.final [ Given.down 2; Given.alive 3 ]
+    core.Fire(RemoveDown(two, 0us)) |> ignore
+    core.Step(Given.apply [ Given.alive 4 ]) |> ignore
+    let before, ping = core.State, Given.fromWith [ Given.alive 7 ] two (Message.ping 7u)
+    let effects = core.Take ping
+
+    {
+        Rules = core.Rules
+        Before = before
+        Event = ping
+        After = core.State
+        Effects = effects
+        History = core.History
+    }
+
+let private wrongBacklogs: (string * (Observation<TestId> -> Observation<TestId>)) list =
+    let emptied (state: State<TestId>) : unit = state.Updates <- Backlog.empty ()
+
+    [
+        "a new entry", after (waiting (Given.alive 7))
+        "a new entry in place of the old one", after emptied >> after (waiting (Given.alive 7))
+        "an entry with fresh transmissions", after emptied >> after (waiting (Given.alive 4))
+        "an entry that is dropped early", after emptied
+        "a transmission that no packet has spent", telling []
+    ]
+
+let private backlogTests: Test list =
+    [
+        testCase "UpdatesOfDownAreIgnored allows the transmission that an Ack spends"
+        <| fun () ->
+            let seen = ackForForgotten ()
+            Expect.isFalse (obj.ReferenceEquals(seen.Before.Updates, seen.After.Updates)) "the Ack has gossip"
+            Expect.isEmpty (Checks.broken seen) "none"
+
+        for name, breaks in wrongBacklogs do
+            testCase $"UpdatesOfDownAreIgnored is broken by {name}"
+            <| fun () ->
+                let broken = Checks.broken (breaks (ackForForgotten ()))
+                Expect.contains broken "UpdatesOfDownAreIgnored" "by its name"
+    ]
+
 let tests =
     testList
         "Invariants"
@@ -295,6 +338,7 @@ let tests =
                 <| fun () -> Expect.contains (Checks.broken (breaks (sane ()))) name "by its name"
 
             yield! eventTests
+            yield! backlogTests
 
             testCase "each cites the rule that it guards"
             <| fun () ->

@@ -52,6 +52,23 @@ let private askingTests =
                 Expect.equal (Seen.messages effects) (question @ [ two, Message.ack 7u ]) "both"
                 Expect.equal (Seen.records core) [ Given.alive 3 ] "not yet"
 
+        testCase "R12.15 the Ack for its Ping carries gossip, which breaks no check"
+        <| fun () ->
+            for core in buried () do
+                core.Step(Given.apply [ Given.alive 4 ]) |> ignore
+
+                // The last Ack spends the last transmission, which removes the update.
+                for left in core.Rules.Config.MaxTransmissions - 1 .. -1 .. 0 do
+                    core.Step(Given.from two (Message.ping 7u)) |> ignore
+
+                    Expect.equal
+                        (Seen.backlog core)
+                        [
+                            if left > 0 then
+                                Given.alive 4, left
+                        ]
+                        "one is spent"
+
         testCase "R12.15 with syncs a stranger's Ping gets only the question"
         <| fun () ->
             let core = forgetting (Given.careful Given.refutable) [ Given.left 2 ]

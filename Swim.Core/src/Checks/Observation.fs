@@ -54,6 +54,18 @@ module internal Observation =
     let agree (left: MemberRecord<'Id>) (right: MemberRecord<'Id>) =
         { left with Accuser = null } = { right with Accuser = null }
 
+    /// R2.2, R13.1: whether `update` is newer than `known`, a record of the same identity. The checks judge
+    /// `MemberRecord.supersedes`, so they state the order a second time.
+    let isNewer (seen: Observation<'Id>) (known: MemberRecord<'Id>) (update: MemberRecord<'Id>) : bool =
+        let rank (record: MemberRecord<'Id>) : int =
+            match record.Status with
+            | MemberStatus.Alive -> 3 * int record.Incarnation
+            | MemberStatus.Suspect -> 3 * int record.Incarnation + 1
+            | _ when downIsFinal seen -> System.Int32.MaxValue
+            | _ -> 3 * int record.Incarnation + 2
+
+        rank update > rank known
+
     /// What is remembered of the suspicion of exactly this identity, or null.
     let suspicionOf (seen: Observation<'Id>) (state: State<'Id>) (identity: 'Id) : Suspicion<'Id> =
         let position = MemberTable.findActive seen.Rules.Identities identity state.Members

@@ -201,7 +201,24 @@ module internal ReceiveChecks =
             | _ -> false
         | _ -> true
 
-    /// R9.4: no update from a member that is Down here is applied. (A TurnUndead changes our own identity.)
+    /// R8.6: whether the backlog has changed only by the transmissions that the packets of this step have spent.
+    let private onlySpendsTransmissions (seen: Observation<'Id>) : bool =
+        let carried = packetsSent seen |> List.collect (fun sent -> List.ofSeq sent.Updates)
+
+        let expected =
+            [
+                for struct (record, transmissions) in State.updatesBacklog seen.Before do
+                    let left = transmissions - (carried |> List.filter ((=) record) |> List.length)
+
+                    if left > 0 then
+                        struct (record, left)
+            ]
+
+        expected.Length = seen.After.Updates.Count
+        && State.updatesBacklog seen.After |> Seq.forall (fun entry -> List.contains entry expected)
+
+    /// R9.4: no update from a member that is Down here is applied. (A TurnUndead changes our own identity.) The Ack of R12.15
+    /// carries gossip as any Ack does.
     let updatesOfDownAreIgnored (seen: Observation<'Id>) =
         match packet seen with
         | ValueSome packet when
@@ -211,7 +228,8 @@ module internal ReceiveChecks =
             && not (isForNewerLife seen packet.Header)
             ->
             obj.ReferenceEquals(seen.Before.Members, seen.After.Members)
-            && obj.ReferenceEquals(seen.Before.Updates, seen.After.Updates)
+            && (obj.ReferenceEquals(seen.Before.Updates, seen.After.Updates)
+                || onlySpendsTransmissions seen)
         | _ -> true
 
     /// R2.2, R2.3: after an update, no record is superseded by it.
@@ -222,7 +240,7 @@ module internal ReceiveChecks =
             || match MemberTable.tryFind seen.Rules.Identities update.Identity seen.After.Members with
                | ValueSome known when same seen known.Identity update.Identity ->
                    let isFinal = Observation.downIsFinal seen
-                   not (MemberRecord.supersedes isFinal known (MemberRecord.normal isFinal update))
+                   not (Observation.isNewer seen known (MemberRecord.normal isFinal update))
                | ValueSome known ->
                    seen.Rules.Identities.WinsAddressConflict(known.Identity, update.Identity)
                | ValueNone ->

@@ -65,7 +65,7 @@ module TableChecks =
         || Observation.forAllRecords seen.Before.Members (fun before ->
             match MemberTable.tryFind identities before.Identity seen.After.Members with
             | ValueSome after when Observation.same seen before.Identity after.Identity ->
-                after = before || MemberRecord.supersedes (Observation.downIsFinal seen) before after
+                after = before || Observation.isNewer seen before after
             | ValueSome after ->
                 isAtOurAddress before
                 || not (identities.WinsAddressConflict(before.Identity, after.Identity))

@@ -266,7 +266,7 @@ module internal TimerChecks =
             match MemberTable.tryFind seen.Rules.Identities target.Identity seen.After.Members with
             | ValueSome known when same seen known.Identity target.Identity ->
                 let suspicion = { target with Status = MemberStatus.Suspect }
-                not (MemberRecord.supersedes (Observation.downIsFinal seen) known suspicion)
+                not (Observation.isNewer seen known suspicion)
             | _ -> true
         | _ -> true
 
