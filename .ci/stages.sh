@@ -50,6 +50,11 @@ stage_releases() {
     SharedCompilationId=swim-releases step dotnet fsi tests/Released/pack.fsx ${SWIM_RELEASES:+"$SWIM_RELEASES"}
 }
 
+# The soak and the benchmarks run optimized builds. F# inlines across projects only there, so some errors occur in no other build.
+stage_optimized() {
+    step dotnet build Swim.sln -c Release -p:RunAnalyzers=false
+}
+
 stage_units() {
     step deploy/verify-units
 }

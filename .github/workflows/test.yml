@@ -123,7 +123,7 @@ jobs:
           - build mutants trace-mutants
           - build units net11 pack packages site guides
           - build job-faults crashes lock-faults search
-          - fleet
+          - optimized fleet
           - build peers kubernetes one-address oldest-sdk platforms release
     uses: ./.github/workflows/stages.yml
     with:

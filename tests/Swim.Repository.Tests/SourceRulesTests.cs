@@ -1,3 +1,5 @@
+using Microsoft.FSharp.Core;
+
 namespace Swim.Repository.Tests;
 
 /// <summary>Rules of the house that the sources themselves can be asked about.</summary>
@@ -24,6 +26,17 @@ public sealed class SourceRulesTests
         @"\bprintf",
     ];
 
+    // The compiler appends "Module" to the name of a module that has the name of a type.
+    private static readonly HashSet<string> ModulesOfFSharpCore =
+    [
+        .. from type in typeof(Unit).Assembly.GetExportedTypes()
+        where
+            !type.IsNested
+            && type.GetCustomAttributes(typeof(CompilationMappingAttribute), inherit: false)
+                is [CompilationMappingAttribute { SourceConstructFlags: SourceConstructFlags.Module }]
+        select Regex.Replace(type.Name, "Module$", ""),
+    ];
+
     [Fact]
     public void The_core_mentions_nothing_but_its_arguments()
     {
@@ -47,6 +60,26 @@ public sealed class SourceRulesTests
     [InlineData("let path = Environment.CurrentDirectory")]
     public void The_patterns_find_what_they_are_for(string line) =>
         Assert.Contains(Impure, pattern => Regex.IsMatch(line, pattern));
+
+    /// <summary>
+    /// F# merges modules of one name, so a reader cannot tell whose function <c>List.exists</c> is. An internal inline function in such a module
+    /// also breaks the optimized build of each project that sees it.
+    /// </summary>
+    [Fact]
+    public void No_module_shadows_a_module_of_FSharp_Core() =>
+        Offenders.AssertNone(
+            from file in RepositoryFiles.Files(".", ".fs", ".fsx")
+            from name in ShadowingModules(RepositoryFiles.Read(file))
+            select $"{file}: FSharp.Core has a module {name}. Use its functions, or choose another name."
+        );
+
+    [Theory]
+    [InlineData("module internal List =", "List")]
+    [InlineData("    [<RequireQualifiedAccess>] module Array =", "Array")]
+    [InlineData("module rec Swim.Core.Seq\n", "Seq")]
+    [InlineData("module Arrays =\n// module Option", "")]
+    public void A_shadowing_module_is_found(string source, string names) =>
+        Assert.Equal(names, string.Join(' ', ShadowingModules(source)));
 
     [Fact]
     public void No_file_is_longer_than_400_lines()
@@ -93,4 +126,13 @@ public sealed class SourceRulesTests
         Assert.Contains("SwimInstance.cs", files);
         Assert.Contains("SourceRulesTests.cs", files);
     }
+
+    private static IEnumerable<string> ShadowingModules(string source) =>
+        Regex
+            .Matches(
+                source,
+                @"(?m)^ *(?:\[<.*>\] *)?module (?:(?:internal|private|public|rec) )*(?:\w+\.)*(\w+)"
+            )
+            .Select(match => match.Groups[1].Value)
+            .Where(ModulesOfFSharpCore.Contains);
 }

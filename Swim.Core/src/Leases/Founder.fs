@@ -12,8 +12,7 @@ let private ReturnTime = 6L * LeaseState.Second
 let rec private replyIn (replies: struct ('Id * Reply<'Id> option) list) (other: 'Id) : Reply<'Id> option =
     match replies with
     | [] -> None
-    | struct (sender, reply) :: rest ->
-        if reply.IsSome && sender = other then reply else replyIn rest other
+    | struct (sender, reply) :: rest -> if reply.IsSome && sender = other then reply else replyIn rest other
 
 let replyOf (round: Round<'Id>) (other: 'Id) : Reply<'Id> option = replyIn round.Replies other
 
