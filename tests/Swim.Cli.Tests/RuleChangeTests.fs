@@ -139,6 +139,20 @@ let private breakCheckpoint (path: string) =
 let private checkpointTests =
     [
         testForged
+            "a broken invariant is printed with its rule and the records, and JSON has only its name"
+            "1.2.0"
+        <| fun _ forged ->
+            breakCheckpoint forged.Path
+            let run (arguments: string list) = replayWith [] "" (forged.Path :: "--until" :: "1" :: arguments)
+            let first = ((json (run [ "--json" ])).GetProperty "broken").[0].GetString() |> string
+            Expect.isMatch first @"^entry 1, member 0: \w+$" "as in earlier releases"
+
+            for arguments in [ []; [ "--member"; "0" ] ] do
+                let printed = (run arguments).Output
+                Expect.isMatch printed @"\w \w+\.\s+\(R\d+\.\d+\)" "a sentence and the rule's number"
+                Expect.stringContains printed "records: " "the records"
+
+        testForged
             "a checkpoint to which today's rules never lead is passed over, if a rule changed since"
             "1.2.0"
         <| fun _ forged ->

@@ -17,8 +17,7 @@ type CheckedMember(initialRules: Rules<TestId>, identity: TestId, randomSeed: ui
     let mutable state = State.create identity randomSeed
     let mutable steps = 0
 
-    let complain what event =
-        failtestf "%s\nat step %d, random seed %d, by %A\n%s" what steps randomSeed event context
+    let complain what = failtestf "%s\nat step %d, random seed %d\n%s" what steps randomSeed context
 
     let observed before event after effects =
         {
@@ -72,13 +71,13 @@ type CheckedMember(initialRules: Rules<TestId>, identity: TestId, randomSeed: ui
             try
                 core.Protocol rules before event
             with error ->
-                complain $"A step threw {error}" event
+                complain $"A step threw {error}\n  event: {StepText.event event}"
 
         history.Observe(event, effects)
 
-        match Checks.broken (observed before event after effects) with
-        | [] -> ()
-        | names -> complain $"""Broken: {String.concat ", " names}""" event
+        match CheckReport.text (observed before event after effects) with
+        | "" -> ()
+        | report -> complain report
 
         state <- after
 

@@ -340,6 +340,30 @@ let tests =
             yield! eventTests
             yield! backlogTests
 
+            testCase "each check has exactly one sentence"
+            <| fun () ->
+                Expect.equal
+                    (CheckSentences.all () |> List.map fst |> List.sort)
+                    (Checks.all<TestId> |> List.map _.Name |> List.sort)
+                    "the same names"
+
+                for name, sentence in CheckSentences.all () do
+                    Expect.isMatch sentence @"^[A-Z]\S*( \S+){4,}\.$" name
+
+            testCase "a report has the rule, the event, and the records before and after"
+            <| fun () ->
+                let report = sane () |> before (knowing (MemberRecord.alive two 5us)) |> CheckReport.text
+
+                for part in
+                    [
+                        "Broken: RecordsMoveForward: Only a newer record or a newer identity replaces a record"
+                        "(R2.2)"
+                        "event: asked to gossip"
+                        $"before: {Given.me} is Active with incarnation 0\n    records: {two} Alive 5, "
+                        $"after: {Given.me} is Active with incarnation 0\n    records: {two} Alive 0, "
+                    ] do
+                    Expect.stringContains report part "in the report"
+
             testCase "each cites the rule that it guards"
             <| fun () ->
                 for invariant in Checks.all<TestId> do

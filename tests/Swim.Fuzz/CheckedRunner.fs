@@ -67,10 +67,9 @@ type internal CheckedRunner
         | _ -> 0
 
     let check (seen: Observation<NodeIdentity>) =
-        let broken = Checks.broken seen
-
-        if not broken.IsEmpty then
-            Fault.found "broken: %s" (String.concat ", " broken)
+        match CheckReport.text seen with
+        | "" -> ()
+        | report -> Fault.found "%s" report
 
         checkBounds (itemsOf seen.Event) seen.Before seen.After seen.Effects
 

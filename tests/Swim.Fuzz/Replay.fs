@@ -85,7 +85,7 @@ let describe (input: byte[]) : string =
         try
             StepTarget().Run(session, warm, channel, body)
         with error ->
-            text.AppendLine($"Broken: {error.Message}") |> ignore
+            text.AppendLine(error.Message) |> ignore
 
         for struct (happened, effects) in session.Taken do
             event happened text

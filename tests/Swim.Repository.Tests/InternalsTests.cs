@@ -17,6 +17,8 @@ public sealed class InternalsTests
         "Swim.Caching -> Swim.Caching.OutputCache",
         "Swim.Core -> Swim.CSharp",
         "Swim.Core -> Swim.Partitioning",
+        "Swim.Core -> Swim.Simulation",
+        "Swim.Core -> swim",
         "Swim.Host -> Swim.AspNetCore",
         "Swim.Host -> Swim.Caching",
         "Swim.Host -> Swim.Partitioning",

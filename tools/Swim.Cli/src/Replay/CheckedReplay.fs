@@ -37,6 +37,17 @@ type ReplayedEntry =
         PassedOver: string option
         /// The invariants that the step breaks.
         Broken: string list
+        /// If an invariant is broken, the event and the records before and after it, in lines.
+        Evidence: string list
+    }
+
+/// An invariant that one entry of a recording breaks.
+type BrokenInvariant =
+    {
+        /// The entry, the member and the invariant's name. Programs read this text in the JSON summary.
+        Title: string
+        /// The rule as a sentence, and then the event and the records before and after it.
+        Details: string list
     }
 
 /// What the members of a recording speak.
@@ -102,7 +113,7 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
     let histories = Dictionary<int, History<NodeIdentity>>()
     let members = SortedDictionary<int, ReplayedMember>()
     let differences = List<string>()
-    let broken = List<string>()
+    let broken = List<BrokenInvariant>()
     let mutable fault: string option = None
     let mutable steps = 0L
     let mutable passedOver = 0L
@@ -126,20 +137,28 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
                     PassedOver = 0L
                 }
 
-    let check (entry: RecordingEntry<NodeIdentity>) rules before event after effects =
-        Checks.broken
-            {
-                Rules = rules
-                Before = before
-                Event = event
-                After = after
-                Effects = effects
-                History = histories[entry.Member]
-            }
+    let observed (entry: RecordingEntry<NodeIdentity>) rules before event after effects =
+        {
+            Rules = rules
+            Before = before
+            Event = event
+            After = after
+            Effects = effects
+            History = histories[entry.Member]
+        }
 
-    let outcome (entry: RecordingEntry<NodeIdentity>) step (names: string list) : ReplayedEntry =
+    let outcome
+        (entry: RecordingEntry<NodeIdentity>)
+        step
+        (names: string list)
+        (evidence: string list)
+        : ReplayedEntry =
         for invariant in names do
-            broken.Add $"entry {entry.Number}, member {entry.Member}: {invariant}"
+            broken.Add
+                {
+                    Title = $"entry {entry.Number}, member {entry.Member}: {invariant}"
+                    Details = CheckReport.rule<NodeIdentity> invariant :: evidence
+                }
 
         let identity =
             match members.TryGetValue entry.Member with
@@ -152,6 +171,7 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
             Step = step
             PassedOver = None
             Broken = names
+            Evidence = evidence
         }
 
     let passOver (entry: RecordingEntry<NodeIdentity>) (reason: string) : ReplayedEntry =
@@ -167,7 +187,7 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
                 { known with Steps = known.Steps + 1L; PassedOver = known.PassedOver + 1L }
         | _ -> ()
 
-        { outcome entry None [] with PassedOver = Some reason }
+        { outcome entry None [] [] with PassedOver = Some reason }
 
     let checkStep (step: ReplayedStep<NodeIdentity>) =
         let entry = step.Entry
@@ -177,18 +197,23 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
         members[entry.Member] <- { known with Last = step.After.Identity; Steps = known.Steps + 1L }
         step.Difference |> Option.ofObj |> Option.iter differences.Add
 
-        check entry step.Rules step.Before entry.Event step.After step.Effects
-        |> outcome entry (Some step)
+        let seen = observed entry step.Rules step.Before entry.Event step.After step.Effects
+
+        match Checks.broken seen with
+        | [] -> outcome entry (Some step) [] []
+        | names -> outcome entry (Some step) names (CheckReport.step seen)
 
     /// A checkpoint is checked like the state after a step that changed nothing.
     let checkState (entry: RecordingEntry<NodeIdentity>) =
         let state = replay.StateOf entry.Member
         histories[entry.Member].Resume state
+        let rules = replay.RulesOf entry.Member
 
-        match check entry (replay.RulesOf entry.Member) state GossipNow state Effects.Empty with
+        match Checks.broken (observed entry rules state GossipNow state Effects.Empty) with
+        | [] -> outcome entry None [] []
         // Earlier rules may lead to states that today's never lead to.
         | first :: _ when not changed.IsEmpty -> passOver entry $"this state breaks {first}"
-        | names -> outcome entry None names
+        | names -> outcome entry None names (CheckReport.state rules state)
 
     let replayEntry (entry: RecordingEntry<NodeIdentity>) =
         let step = replay.Apply entry |> Option.ofObj
@@ -196,7 +221,7 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
         match entry, step with
         | :? MemberStarted<NodeIdentity> as started, _ ->
             appears started.Member started.Identity 1
-            outcome entry None []
+            outcome entry None [] []
         | :? MemberCheckpoint<NodeIdentity> as checkpoint, _ ->
             appears checkpoint.Member checkpoint.Identity 0
             isContinuation <- isContinuation || entry.Number = 1L
@@ -206,7 +231,7 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
             | null -> checkStep step
             | _ when changed.IsEmpty -> checkStep step
             | difference -> passOver entry difference
-        | _ -> outcome entry None []
+        | _ -> outcome entry None [] []
 
     let apply (entry: RecordingEntry<NodeIdentity>) =
         match entry with
@@ -287,8 +312,8 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
     /// How steps differ from the recorded ones, in lines.
     member _.Differences = differences :> IReadOnlyList<string>
 
-    /// The invariants that steps broke, in lines.
-    member _.Broken = broken :> IReadOnlyList<string>
+    /// The invariants that steps broke.
+    member _.Broken = broken :> IReadOnlyList<BrokenInvariant>
 
     /// The part of the file that was read, from 0 to 1.
     member _.Part = float source.Position / float (max 1L source.Length)

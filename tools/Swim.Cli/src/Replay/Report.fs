@@ -36,7 +36,12 @@ module Report =
                 ]
         }
 
-    let private listed (what: string) (lines: seq<string>) =
+    let private listedWith
+        (details: 'T -> string list)
+        (title: 'T -> string)
+        (what: string)
+        (lines: seq<'T>)
+        : string list =
         let lines = List.ofSeq lines
 
         [
@@ -44,11 +49,16 @@ module Report =
                 $"{what}: {whole lines.Length}"
 
                 for line in List.truncate MostShown lines do
-                    $"  {line}"
+                    $"  {title line}"
+
+                    for detail in details line do
+                        $"    {detail}"
 
                 if lines.Length > MostShown then
                     $"  and {lines.Length - MostShown} more"
         ]
+
+    let private listed (what: string) (lines: seq<string>) = listedWith (fun _ -> []) id what lines
 
     let private startedAt (microseconds: int64) =
         let time = DateTimeOffset.UnixEpoch + TimeSpan.FromMicroseconds(float microseconds)
@@ -119,7 +129,7 @@ module Report =
 
                 ""
                 yield! listed "steps that are not as recorded" replay.Differences
-                yield! listed "broken invariants" replay.Broken
+                yield! listedWith _.Details _.Title "broken invariants" replay.Broken
 
                 yield! passedOver replay
                 let every = if replay.PassedOver = 0L then "every" else "every other"
@@ -170,7 +180,7 @@ module Report =
 
             writer.WriteEndArray()
             strings "differences" replay.Differences
-            strings "broken" replay.Broken
+            strings "broken" (replay.Broken |> Seq.map _.Title)
             writer.WriteString("damage", Option.toObj replay.Damage)
             writer.WriteNumber("steps_passed_over", replay.PassedOver)
             writer.WriteStartArray "rules_changed"

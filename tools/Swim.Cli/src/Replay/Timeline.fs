@@ -62,7 +62,10 @@ module Timeline =
                 $"    ! not as recorded: {difference}"
 
             for invariant in replayed.Broken do
-                $"    ! breaks {invariant}"
+                $"    ! breaks {invariant}: {CheckReport.rule<NodeIdentity> invariant}"
+
+            for line in replayed.Evidence do
+                $"    !   {line}"
         ]
 
     /// The view of the member after an entry, in lines.

@@ -193,7 +193,8 @@ module TextReport =
                     $"the run with random seed {result.Run.RandomSeed} failed these checks:"
 
                     for failure in List.truncate FailuresShown failures do
-                        $"  {failure}"
+                        for line in failure.ToString().Split '\n' do
+                            $"  {line}"
 
                     if failures.Length > FailuresShown then
                         $"  and {failures.Length - FailuresShown} more"

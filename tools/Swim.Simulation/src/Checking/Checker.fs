@@ -90,5 +90,8 @@ type Checker<'Id when 'Id: equality and 'Id :> IIdentity<'Id>>(scheme: IdentityS
                             Property = name
                             At = TimeSpan.FromTicks time
                             Node = node.Number
-                            Detail = $"%A{event}"
+                            Detail =
+                                String.concat
+                                    "\n  "
+                                    (CheckReport.rule<'Id> name :: CheckReport.step observation)
                         }
