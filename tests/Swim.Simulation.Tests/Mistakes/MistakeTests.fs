@@ -31,4 +31,16 @@ let tests =
                         || Search.finds (Scenarios.search mistake ignore) MostScenarios RandomSeed
 
                     Expect.isTrue isFound "a check fails"
+
+            for purpose, name in
+                [
+                    Purposes.completeness, "R7.5 a suspicion never expires"
+                    Purposes.accuracy, "R8.5 every eighth ping is not answered"
+                    Purposes.dissemination, "R3.1 an update that was received is not passed on"
+                    Purposes.join, "R8.5 a Feed lists no member"
+                ] do
+                testCase $"{name}: {purpose.Name} finds it"
+                <| fun () ->
+                    let search = Purposes.search purpose (Mistakes.protocol name) ignore
+                    Expect.isTrue (Search.finds search MostScenarios RandomSeed) "the property fails"
         ]

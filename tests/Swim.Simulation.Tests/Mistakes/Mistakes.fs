@@ -260,11 +260,21 @@ let private ofVerdict () : (string * Step<'Id>) list =
         "R9 a feed is one too many", on MessageKind.Feed (fun _ -> failwith "unexpected")
     ]
 
+/// Those that only a property of a whole cluster finds.
+let private ofPurposes () : (string * Step<'Id>) list =
+    [
+        "R3.1 an update that was received is not passed on",
+        onPacket (fun _ -> true) (ending (fun _ after -> after.Updates <- Backlog.empty ()))
+        "R8.5 a Feed lists no member",
+        sending (fun _ _ packet ->
+            if packet.Header.Kind = MessageKind.Feed then withUpdates [] packet else packet)
+    ]
+
 /// The protocol with the mistake of that name, for identities of any kind.
 let protocol (name: string) =
     { new IProtocol with
         member _.Runner<'Id when 'Id: equality>() =
-            let step: Step<'Id> = (dict (all () @ ofVerdict ()))[name]
+            let step: Step<'Id> = (dict (all () @ ofVerdict () @ ofPurposes ()))[name]
 
             { new StepRunner<'Id>() with
                 override _.Step(rules, state, event) = step (rules, state, event)

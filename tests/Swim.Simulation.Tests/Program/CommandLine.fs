@@ -9,7 +9,7 @@ let private usage =
         [
             "soak --minutes N [--threads T] [--seed S]    try random cases for N minutes"
             "large [--nodes N] [--within SECONDS] [--limit SECONDS] [--seed S]    measure a large cluster that joins"
-            "replay traces|scenarios CASE                 replay the case that a failure names"
+            "replay SEARCH CASE                           replay the case that a failure names"
         ]
 
 let private (|Double|_|) (text: string) =
@@ -26,6 +26,11 @@ let private (|Unsigned|_|) (text: string) =
     match UInt64.TryParse text with
     | true, value -> Some value
     | _ -> None
+
+let private (|Purpose|_|) (name: string) : Search<Purposes.Setting> option =
+    Purposes.all
+    |> List.map (fun purpose -> Purposes.search purpose (RealProtocol()) ignore)
+    |> List.tryFind (fun search -> search.Name = name)
 
 let rec private soak (options: Soak.Options) (arguments: string list) : int =
     match arguments with
@@ -72,6 +77,7 @@ let run (arguments: string list) : int option =
     | "large" :: rest -> Some(large Large.defaults rest)
     | [ "replay"; "traces"; case ] -> Some(replay (Traces.search (RealProtocol()) ignore) case)
     | [ "replay"; "scenarios"; case ] -> Some(replay (Scenarios.search (RealProtocol()) ignore) case)
+    | [ "replay"; Purpose search; case ] -> Some(replay search case)
     | [ "fingerprint" ] ->
         printfn $"{DeterminismTests.fingerprint ()}"
         Some 0

@@ -22,6 +22,9 @@ let private ScenariosInBatch = 100
 [<Literal>]
 let private TracesInBatch = 300
 
+[<Literal>]
+let private ClustersOfPurposeInBatch = 20
+
 let private progressEvery = TimeSpan.FromSeconds 5.0
 
 /// Tries one batch: its failure, if any.
@@ -30,9 +33,12 @@ let private batch (tally: Tally) (randomSeed: uint64) : string option =
     let scenarios = Scenarios.search protocol tally.Add
     let traces = Traces.search protocol tally.AddTrace
 
-    match (Search.run scenarios ScenariosInBatch randomSeed).Failure with
-    | Some failure -> Some failure
-    | None -> (Search.run traces TracesInBatch randomSeed).Failure
+    let failureOf (purpose: Purposes.Purpose) : string option =
+        (Search.run (Purposes.search purpose protocol tally.Add) ClustersOfPurposeInBatch randomSeed).Failure
+
+    List.tryPick failureOf Purposes.all
+    |> Option.orElseWith (fun () -> (Search.run scenarios ScenariosInBatch randomSeed).Failure)
+    |> Option.orElseWith (fun () -> (Search.run traces TracesInBatch randomSeed).Failure)
 
 /// Tries batches until the time is over or one fails. Returns the exit code.
 let run (options: Options) : int =
@@ -74,6 +80,9 @@ let run (options: Options) : int =
 
     match failure.Value with
     | None ->
+        for purpose in Purposes.all do
+            printfn $"{purpose.Name} held: {purpose.Sentence}"
+
         printfn "No check failed."
         0
     | Some failure ->

@@ -24,4 +24,11 @@ let tests =
                 (Scenarios.search (RealProtocol()) ignore)
                 15
                 200
+
+            for purpose in Purposes.all do
+                findsNoFailure
+                    $"{purpose.Name} holds in clusters of three to nine members"
+                    (Purposes.search purpose (RealProtocol()) ignore)
+                    10
+                    200
         ]
