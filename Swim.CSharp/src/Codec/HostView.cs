@@ -2,13 +2,11 @@ using Swim.Core;
 
 namespace Swim;
 
-/// <summary>What the codec of shared items needs to know of a host, because the core has no clock and no sockets.</summary>
+/// <summary>What the codec of shared items needs to know of a host, because the core has no clock.</summary>
 /// <param name="Believes">R17.2: whether a version is plausible. The codec drops a received item whose version is not.</param>
 /// <param name="Uptime">Reads the milliseconds since the member has started.</param>
-/// <param name="LacksStreams">Says whether streams are off, or have only failed so far.</param>
-internal sealed record HostView(Predicate<ulong> Believes, Func<long> Uptime, Func<bool> LacksStreams)
+internal sealed record HostView(Predicate<ulong> Believes, Func<long> Uptime)
 {
     /// <summary>R17.11: returns the age of an event that is now the given number of milliseconds old.</summary>
-    public EventAge AgeOf(long milliseconds) =>
-        new(Uptime(), milliseconds, LacksStreams() ? AgeCarriage.Optional : AgeCarriage.Required);
+    public EventAge AgeOf(long milliseconds) => new(Uptime(), milliseconds, AgeCarriage.Required);
 }

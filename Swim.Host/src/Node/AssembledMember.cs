@@ -154,15 +154,10 @@ internal sealed class AssembledMember
             world.Clock,
             signatures is null ? protocol.Codec : new SigningCodec(signatures)
         );
-        HostedMember? member = null;
-        var host = new HostView(
-            codec.IsPlausible,
-            () => world.Clock.Now / TimeSpan.TicksPerMillisecond,
-            () => member!.Metadata.LacksStreams
-        );
+        var host = new HostView(codec.IsPlausible, () => world.Clock.Now / TimeSpan.TicksPerMillisecond);
         var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());
         signatures?.Self = () => (instance.Identity, instance.Incarnation);
-        member = new HostedMember(
+        var member = new HostedMember(
             options,
             world.Keys,
             instance,

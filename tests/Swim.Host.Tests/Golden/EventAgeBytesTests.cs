@@ -77,7 +77,7 @@ public sealed class EventAgeBytesTests
         );
     }
 
-    private static HostView HostAt(long uptime) => new(_ => true, () => uptime, () => false);
+    private static HostView HostAt(long uptime) => new(_ => true, () => uptime);
 
     private static byte[] Write(SharedItem<NodeIdentity>[] items, long uptime)
     {

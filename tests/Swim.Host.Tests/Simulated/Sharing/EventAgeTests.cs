@@ -43,6 +43,29 @@ public sealed class EventAgeTests
         Assert.Empty(late.Process.Published);
     }
 
+    /// <summary>A member without peers keeps the event in its queue of gossip, where the event grows old.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R17_11_a_member_without_streams_gossips_no_old_event_without_its_age(bool areOff)
+    {
+        _cluster.Network.HasStreams = false;
+        var options = Defaults with { Streams = !areOff };
+        var all = _cluster.Form(2, options);
+        var (leaver, publisher) = (all[0], all[1]);
+        _cluster.Within(10, () => publisher.Member.Metadata.LacksStreams);
+        leaver.Process.DisposeNode();
+        _cluster.Within(10, () => !leaver.IsRunning);
+        publisher.Do(() => publisher.Member.Writes.Publish("restart", new byte[1100]));
+        _cluster.Run(40);
+
+        var late = _cluster.Start(options, publisher);
+        _cluster.Run(30);
+
+        Assert.True(_cluster.IsWhole);
+        Assert.Empty(late.Process.Published);
+    }
+
     [Theory]
     [InlineData(10)]
     [InlineData(1100)]
