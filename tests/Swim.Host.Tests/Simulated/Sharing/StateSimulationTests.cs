@@ -37,6 +37,11 @@ public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSee
     public void R16_8_a_member_that_has_left_keeps_using_datagrams_on_a_congested_link() =>
         Disturbed.Play(10023, 10023);
 
+    /// <summary>22 members stop at once and fill the slow link of the only successor, so the question of a later round waits there for seconds.</summary>
+    [Fact, Trait("Tier", "Slow")]
+    public void R17_8_a_search_waits_for_a_member_that_still_answers_earlier_requests() =>
+        Assert.Null(Disturbed.Try(Disturbed.ScenarioOf(-2130691844).With([1, 2, 3, 4])).Failure);
+
     [Fact, Trait("Tier", "Long")]
     public void R17_8_overlapping_faults_lose_only_what_crashed_members_had_or_the_log_names() =>
         Overlapping.Play(1, 30);

@@ -64,12 +64,14 @@ internal abstract class HandoverRound
 
     /// <summary>Whether nothing was confirmed within the handover's timeout, and no request may still be waiting in a stream.</summary>
     protected bool HasStalled =>
-        Departure.StalledFor >= Times.Handover
-        && !(
-            Departure.StalledFor < MaxQueueTime && _attempts.Exists(one => IsReachable(one, Times.Handover))
-        );
+        Departure.StalledFor >= Times.Handover && !(Departure.StalledFor < MaxQueueTime && MayBeQueued);
 
     protected abstract bool IsOutOfTime { get; }
+
+    /// <summary>Whether a request of a transfer, or a question of the search, is under way to a member that still answers earlier requests.</summary>
+    private bool MayBeQueued =>
+        _attempts.Exists(one => IsReachable(one, Times.Handover))
+        || Search.LaggingMembers(Times.Handover).Any(other => !Member.Paths.FailsToDial(other));
 
     /// <summary>Makes the request by which the search asks a member whether it stays.</summary>
     public abstract HandoverRequest QuestionFor(NodeIdentity other);

@@ -65,6 +65,12 @@ internal sealed class SuccessorSearch(
 
     public bool HasLasted(TimeSpan time) => _asked.Count > 0 && clock.GetElapsedTime(_beganAt) >= time;
 
+    /// <summary>Returns the members that have not answered the question yet, but have answered an earlier request within the given time.</summary>
+    public IEnumerable<NodeIdentity> LaggingMembers(TimeSpan within) =>
+        Silent
+            .Where(one => one.HeardAt is { } heardAt && clock.GetElapsedTime(heardAt) < within)
+            .Select(one => one.Identity);
+
     /// <summary>Asks further members, repeats the question to silent members, and checks whether the silent members have ended.</summary>
     public void Advance()
     {
@@ -86,7 +92,14 @@ internal sealed class SuccessorSearch(
 
     public void OnReply(HandoverReply reply)
     {
-        if (_asked.TryGetValue(reply.Sender, out var candidate) && reply.Answers(candidate.Number))
+        if (!_asked.TryGetValue(reply.Sender, out var candidate))
+        {
+            return;
+        }
+
+        candidate.HeardAt = clock.Now;
+
+        if (reply.Answers(candidate.Number))
         {
             Note(reply);
         }
@@ -156,6 +169,9 @@ internal sealed class SuccessorSearch(
     public sealed record Candidate(NodeIdentity Identity, uint Number)
     {
         public HandoverReply? Reply { get; set; }
+
+        /// <summary>When the member last replied to any request; null if it has not replied since it was asked.</summary>
+        public HandoverTime? HeardAt { get; set; }
 
         public int Sends { get; set; }
 
