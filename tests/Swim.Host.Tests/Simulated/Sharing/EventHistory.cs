@@ -93,6 +93,17 @@ internal sealed class EventHistory(FaultRun run)
         && run.Timeline.During(Harm.BrokenTcp, published.At + 45, published.At + 60)
             .Any(fault => fault.Hits(published.Publisher, reader));
 
+    /// <summary>The faults that keep the content of a long event from passing between two processes. Datagrams are no substitute for TCP there.</summary>
+    private IEnumerable<InjectedFault> TcpOutages(
+        Publication published,
+        VirtualProcess one,
+        VirtualProcess other,
+        double until
+    ) =>
+        run
+            .Timeline.During(Harm.BrokenTcp, published.At, until)
+            .Where(fault => published.Length > AgelessBytes && fault.Hits(one, other));
+
     /// <summary>A publisher that stops leaves its event to a successor, which may be any member.</summary>
     private List<VirtualProcess> CarriersOf(Publication published) =>
         published.Publisher.StoppingSince < published.At + WriteHistory.SpreadSeconds
@@ -108,7 +119,7 @@ internal sealed class EventHistory(FaultRun run)
                     published.At,
                     published.At + WriteHistory.SpreadSeconds,
                     WriteHistory.SpreadSeconds
-                )
+                ) || TcpOutages(published, carrier, reader, published.At + WriteHistory.SpreadSeconds).Any()
             );
 
     /// <summary>
@@ -119,15 +130,22 @@ internal sealed class EventHistory(FaultRun run)
     {
         var (from, until) = (published.At, published.Holders[holder].Since);
         var dueAt = until + WriteHistory.SpreadSeconds;
+        var cuts = run.Timeline.Between(holder, reader, published.At, Now).ToList();
+        var outages = TcpOutages(published, holder, reader, Now).ToList();
 
-        foreach (var fault in run.Timeline.Between(holder, reader, published.At, Now))
+        foreach (var fault in run.Timeline.Faults)
         {
-            if (fault.From <= dueAt)
+            if (fault.From <= dueAt && cuts.Contains(fault))
             {
                 var recoveredAt = fault.HindersUntil(holder, reader);
                 from = Math.Min(from, fault.From);
                 until = Math.Max(until, Math.Min(fault.Until, recoveredAt));
                 dueAt = Math.Max(dueAt, recoveredAt + WriteHistory.SpreadSeconds);
+            }
+
+            if (fault.From <= dueAt && outages.Contains(fault))
+            {
+                dueAt = Math.Max(dueAt, fault.RecoveredAt + WriteHistory.SpreadSeconds);
             }
         }
 

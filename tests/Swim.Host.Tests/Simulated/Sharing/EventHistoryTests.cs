@@ -14,8 +14,30 @@ public sealed class EventHistoryTests
         bool isFound
     )
     {
-        Fault[] faults = [new(1, LinkFaults.Blackout, At: 20, cutSeconds, RandomSeed: 1)];
-        var run = new FaultRun(Scenario.Of(1) with { Size = 2, Faults = faults });
+        Fault cut = new(1, LinkFaults.Blackout, At: 20, cutSeconds, RandomSeed: 1);
+        Assert.Equal(isFound, FindsLoss(cut, length: 1, crashesAfter: crashes ? 1 : null));
+    }
+
+    /// <summary>TCP is dropped until 39 seconds after the publication. A short event needs no TCP.</summary>
+    [Theory]
+    [InlineData(9000, null, true)]
+    [InlineData(9000, 30, false)]
+    [InlineData(9000, 60, true)]
+    [InlineData(1, 30, true)]
+    public void The_checker_finds_the_loss_of_a_long_event_unless_its_publisher_has_ended_before_TCP_returned(
+        int length,
+        int? crashesAfter,
+        bool isFound
+    )
+    {
+        Fault outage = new(1, TransportFaults.DroppedTcp, At: 15, Seconds: 45, RandomSeed: 1);
+        Assert.Equal(isFound, FindsLoss(outage, length, crashesAfter));
+    }
+
+    /// <summary>One of two members publishes an event at the second 21, and the test hides that event from the other member.</summary>
+    private static bool FindsLoss(Fault fault, int length, int? crashesAfter)
+    {
+        var run = new FaultRun(Scenario.Of(1) with { Size = 2, Faults = [fault] });
         var history = new EventHistory(run);
         run.Cluster.After(21, Publish);
         run.Play();
@@ -23,16 +45,16 @@ public sealed class EventHistoryTests
 
         run.Fleet.All[1].Published.Clear();
 
-        Assert.Equal(isFound, Record.Exception(history.CheckAll) is not null);
+        return Record.Exception(history.CheckAll) is not null;
 
         void Publish()
         {
             var publisher = run.Fleet.All[0];
-            publisher.Machine.Do(() => history.Publish(publisher, "event", [1]));
+            publisher.Machine.Do(() => history.Publish(publisher, "event", new byte[length]));
 
-            if (crashes)
+            if (crashesAfter is { } seconds)
             {
-                run.Cluster.After(1, publisher.Kill);
+                run.Cluster.After(seconds, publisher.Kill);
             }
         }
     }
