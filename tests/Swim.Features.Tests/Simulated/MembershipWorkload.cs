@@ -214,15 +214,25 @@ internal sealed class MembershipWorkload : Workload
         );
         Cluster.Within(
             200,
-            () =>
-                all.TrueForAll(one =>
-                    one.Hints.All(hint => hint.Kind == SwimHintKind.ClockBehind || IsTrue(hint))
-                ),
+            () => all.TrueForAll(one => one.Hints.All(hint => StillHolds(hint, one))),
             "A hint stays"
         );
-
-        // UDP stays blocked until the end of a run.
-        bool IsTrue(SwimHint hint) =>
-            hint.Kind == SwimHintKind.LostLink && Timeline.Has(Harm.NoDatagrams, Now, Now);
     }
+
+    /// <summary>Whether the trouble that a hint names has outlasted the faults.</summary>
+    private bool StillHolds(SwimHint hint, VirtualMachine at) =>
+        hint switch
+        {
+            { Kind: SwimHintKind.ClockBehind } => true,
+
+            // UDP stays blocked until the end of a run.
+            { Kind: SwimHintKind.LostLink } => Timeline.Has(Harm.NoDatagrams, Now, Now),
+
+            // The last instance says that no member answers, unless it has heard the leave of every member that it has known.
+            { IsOfIsolation: true } => Fleet.Running.Count == 1
+                && Fleet.All.Exists(other =>
+                    at.Member.Snapshot.StandingOf(other.Identity) == Standing.Silent
+                ),
+            _ => false,
+        };
 }
