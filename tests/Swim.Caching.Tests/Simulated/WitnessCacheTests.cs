@@ -79,6 +79,28 @@ public sealed class WitnessCacheTests : CacheTest
         Assert.True(IsTrusting(newcomer));
     }
 
+    /// <summary>No operator could end that wait, because a member removes only the members that it knows.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    [Trait("Tier", "Slow")]
+    public void R24_4_Instances_that_a_newcomer_has_never_known_outnumber_it_only_while_they_run(bool areLost)
+    {
+        Options.WaitForAllInstances = true;
+        var all = Form(4);
+        Cluster.Split(all[0].Machine, all[1].Machine);
+        Array.ForEach(areLost ? all[..2] : [], one => one.Machine.Crash());
+        Read(30);
+        var newcomer = new VirtualCache(Cluster, Cluster.Add(seeds: all[2].Machine), Options);
+        Cluster.Split(all[0].Machine, all[1].Machine);
+        Read(15);
+        Assert.Equal(Standing.Unknown, newcomer.Machine.Member.Snapshot.StandingOf(all[0].Process.Identity));
+        Array.ForEach(all[2..], one => one.Stop());
+        Read(Options.MaxPartitionTime.TotalSeconds + 30);
+
+        Assert.Equal(areLost, newcomer.Backplane.Report().IsTrusted);
+    }
+
     [Fact]
     [Trait("Tier", "Slow")]
     public void R24_4_Both_sides_of_a_partition_trust_their_memories_until_the_other_removes_something()

@@ -66,7 +66,10 @@ internal sealed class Absences(
     {
         if (!IsBack(instance, snapshot) && !_writtenOff.Contains(instance) && !ends.IsRemoved(instance))
         {
-            _absent.TryAdd(instance, new Absence(Now - age.Ticks, HasLeft: false, SeemsEnded: false));
+            _absent.TryAdd(
+                instance,
+                new Absence(Now - age.Ticks, HasLeft: false, SeemsEnded: false, IsReported: true)
+            );
         }
     }
 
@@ -128,12 +131,8 @@ internal sealed class Absences(
         if (_absent.Count > 0)
         {
             _runningAt = cover.IsAnyRunning ? Now : _runningAt;
-
-            // An instance can leave during its absence. It never comes back then, so it must not keep this side waiting for good.
-            var mayReturn = _absent.Count(one =>
-                !one.Value.HasLeft && snapshot.StandingOf(one.Key) != Standing.Left
-            );
-            var isMinority = present() < mayReturn;
+            var otherSide = _absent.Count(one => CountsForOtherSide(one.Value, snapshot.StandingOf(one.Key)));
+            var isMinority = present() < otherSide;
 
             foreach (var (instance, absence) in _absent)
             {
@@ -189,6 +188,15 @@ internal sealed class Absences(
         instances.RemoveRange(0, Math.Max(0, instances.Count - MaxWrittenOff));
     }
 
+    /// <summary>
+    /// Whether an absent instance can make this side a minority, which waits without a limit. An instance that leaves during its absence never comes back.
+    /// An instance that is known only from a report cannot be removed by an operator, so only its row at the witness prolongs the wait.
+    /// </summary>
+    private static bool CountsForOtherSide(Absence absence, Standing standing) =>
+        !absence.HasLeft
+        && standing != Standing.Left
+        && !(absence.IsReported && standing == Standing.Unknown);
+
     private bool IsOver(Absence absence, bool isMinority, WitnessCover cover)
     {
         var silence = TimeSpan.FromTicks(Now - Math.Max(absence.Since, _runningAt));
@@ -227,5 +235,10 @@ internal sealed class Absences(
         }
     }
 
-    private readonly record struct Absence(long Since, bool HasLeft, bool SeemsEnded);
+    private readonly record struct Absence(
+        long Since,
+        bool HasLeft,
+        bool SeemsEnded,
+        bool IsReported = false
+    );
 }
