@@ -47,7 +47,7 @@ jobs:
         run: tla/check --find-tlc
       - name: Run TLC directly, as the README does
         working-directory: tla/membership
-        run: java -jar "$(../check --find-tlc)" SwimRefutable.tla
+        run: java -jar "$(../check --find-tlc)" SwimGuarantees.tla
       - run: xargs .ci/run <<<"$ARGUMENTS"
         shell: bash
         env:

@@ -138,7 +138,9 @@ let private ruleTests =
         testCase "comments of the model name functions that exist"
         <| fun () ->
             for KeyValue(owner, text) in Model.modules do
-                for name in text |> matches @"\b([A-Z]\w+\.[a-z]\w+)\b" do
+                let comments = text |> matches @"(\(\*[\s\S]*?\*\)|\\\*.*)" |> String.concat "\n"
+
+                for name in comments |> matches @"\b([A-Z]\w+\.[a-z]\w+)\b" do
                     if not (Regex.IsMatch(name, @"\.(fs|md|tla|json|jsonl)$")) then
                         Expect.isTrue (isDeclared name) $"{owner} names {name}"
 

@@ -75,6 +75,7 @@ Read ==
 
 (* R21.2 *)
 Clear ==
+    /\ completeAge = MaxStale
     /\ missed' = Never /\ isCleared' = TRUE /\ completeAge' = 0
     /\ UNCHANGED <<absent, seen, stillFor, readAge>>
 
@@ -86,7 +87,7 @@ Tick ==
     /\ stillFor' = IF stillFor < Lifetime THEN stillFor + 1 ELSE stillFor
     /\ UNCHANGED <<isLost, removals, statement, row, seen, isCleared>>
 
-Next == Remove \/ Count \/ Store \/ Lose \/ Read \/ (completeAge = MaxStale /\ Clear) \/ Tick
+Next == Remove \/ Count \/ Store \/ Lose \/ Read \/ Clear \/ Tick
 
 Spec == Init /\ [][Next]_vars
 

@@ -112,15 +112,17 @@ Step(member) ==
 
 (* A later ring arrives. *)
 Hear(member, other) ==
-    \E claim \in said[other] :
-        /\ IsLater(claim.ring, views[member].ring)
-        /\ Become(member, TakeUp(views[member], claim.ring))
-        /\ UNCHANGED <<active, known, left>>
+    /\ member \in active
+    /\ \E claim \in said[other] :
+           /\ IsLater(claim.ring, views[member].ring)
+           /\ Become(member, TakeUp(views[member], claim.ring))
+           /\ UNCHANGED <<active, known, left>>
 
 (* A member has seen all that it knows as far as it is itself, for as long *)
 (* as the news of a join takes: if one had joined before, it would know.   *)
 (* Any of them may seem Down, and run.                                     *)
 Wait(member) ==
+    /\ member \in active
     /\ ~IsDone(views[member]) /\ member \notin waited
     /\ \A n \in known[member] :
           \/ \E claim \in said[n] : IsAsFar(views[member], claim)
@@ -131,6 +133,7 @@ Wait(member) ==
 
 (* It need not wait to use a ring that another member uses already.        *)
 Proceed(member) ==
+    /\ member \in active
     /\ \/ member \in waited
        \/ /\ ~views[member].uses
           /\ \E n \in known[member] : [ring |-> views[member].ring, uses |-> TRUE] \in said[n]
@@ -142,6 +145,7 @@ Proceed(member) ==
 (* that joins as active, both have the later ring, and the one that joins  *)
 (* accepts and sends as the other does.                                    *)
 Join(member, other) ==
+    /\ member \notin active /\ other \in active
     /\ left.joins > 0 /\ left' = [left EXCEPT !.joins = @ - 1]
     /\ views[member].accepts \cap views[other].accepts # {}
     /\ active' = active \cup {member}
@@ -155,6 +159,7 @@ Join(member, other) ==
 
 (* The news of a join arrives.                                             *)
 Meet(member, other) ==
+    /\ member \in active
     /\ other \in active \ known[member]
     /\ known' = [known EXCEPT ![member] = @ \cup {other}]
     /\ waited' = waited \ {member}
@@ -163,22 +168,26 @@ Meet(member, other) ==
 (* A member waits no more for one that left, or is Down and has the ring,  *)
 (* or is Down when the retention is over.                                  *)
 Miss(member, other) ==
+    /\ member \in active
     /\ other \in known[member] \ active
     /\ known' = [known EXCEPT ![member] = @ \ {other}]
     /\ UNCHANGED <<views, active, said, waited, left>>
 
 (* A member is cut off for long, or ends.  It does nothing meanwhile.      *)
 Part(member) ==
+    /\ member \in active
     /\ left.absences > 0 /\ left' = [left EXCEPT !.absences = @ - 1]
     /\ active' = active \ {member}
     /\ known' = [known EXCEPT ![member] = {}]
     /\ waited' = waited \ {member}
     /\ UNCHANGED <<views, said>>
 
+OperatorActs(m) == m \in active /\ Step(m)
+
 Next ==
-    \/ \E m \in active : Wait(m) \/ Proceed(m) \/ Part(m) \/ (m \in Operator /\ Step(m))
-    \/ \E m \in active, n \in Node : Hear(m, n) \/ Meet(m, n) \/ Miss(m, n)
-    \/ \E m \in Node \ active, n \in active : Join(m, n)
+    \/ \E m \in Node : Wait(m) \/ Proceed(m) \/ Part(m)
+    \/ \E m \in Operator : OperatorActs(m)
+    \/ \E m \in Node, n \in Node : Hear(m, n) \/ Meet(m, n) \/ Miss(m, n) \/ Join(m, n)
 
 Spec == Init /\ [][Next]_vars
 
@@ -197,9 +206,12 @@ Rotate(member) ==
                         [] OTHER                    -> [ring EXCEPT !.keys = {Newest}])
        /\ UNCHANGED left
 
+FirstMemberRotates == 1 \in active /\ Rotate(1)
+
 Progress ==
-    \/ \E m \in active : Wait(m) \/ Proceed(m) \/ (m = 1 /\ Rotate(m))
-    \/ \E m \in active, n \in Node : Hear(m, n) \/ Meet(m, n) \/ Miss(m, n)
+    \/ FirstMemberRotates
+    \/ \E m \in Node : Wait(m) \/ Proceed(m)
+    \/ \E m \in Node, n \in Node : Hear(m, n) \/ Meet(m, n) \/ Miss(m, n)
 
 Fair == Init /\ [][Next \/ Progress]_vars /\ WF_vars(Progress)
 

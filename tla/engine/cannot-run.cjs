@@ -4,4 +4,7 @@
 
 class CannotRun extends Error {}
 
-module.exports = { CannotRun };
+/// TLC has run, but could not parse or evaluate the model.
+class ModelError extends CannotRun {}
+
+module.exports = { CannotRun, ModelError };

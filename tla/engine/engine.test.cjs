@@ -50,6 +50,11 @@ test("a violated invariant is read with the length of its trace", () => {
   assert.deepStrictEqual([initial.property, initial.trace], ["Commutative", 1]);
 });
 
+test("a step of a counterexample that has only the name of the next-state relation is reported", () => {
+  const lines = ["Error: Invariant NoStormLasts is violated.", ...trace, "State 3: <NextProbe line 9, col 5 to line 9, col 20>"];
+  assert.deepStrictEqual(readOutput(ran(12, ...lines), live).unnamed, ["LiveNext"]);
+});
+
 test("states and depth are read from a complete run", () => {
   const lines = [
     "30567 states generated, 7,207 distinct states found, 0 states left on queue.",

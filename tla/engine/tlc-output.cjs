@@ -3,7 +3,7 @@
 
 "use strict";
 
-const { CannotRun } = require("./cannot-run.cjs");
+const { CannotRun, ModelError } = require("./cannot-run.cjs");
 
 const number = (text) => Number(text.replaceAll(",", ""));
 
@@ -33,12 +33,16 @@ function propertyOf(model, names) {
   return model.properties.length === 1 ? model.properties[0] : `one of ${model.properties.join(", ")}`;
 }
 
+/// The steps of a counterexample that TLC names after a next-state relation, such as `Next`, and not after an action.
+const unnamedStepsIn = (text) => [...new Set(text.match(/(?<=^State \d+: <)(?:\w*Next|NextHealth|NextCalm|Action)(?= line )/gm))];
+
 /// What a run of the model has shown.
 function readOutput({ code, output, errors }, model) {
   const violated = violatedIn(output);
   if (violated === null && code !== 0) {
-    const why = /Error: (.*)/.exec(output)?.[1] ?? errors.split("\n")[0];
-    throw new CannotRun(`TLC ended with code ${code}: ${why}`);
+    const why = /Error: (.*)/.exec(output)?.[1];
+    const isOfModel = why !== undefined && code !== null && !/memory/i.test(why);
+    throw new (isOfModel ? ModelError : CannotRun)(`TLC ended with code ${code}: ${why ?? errors.split("\n")[0]}`);
   }
   if (violated === null && model.walks && !(statesIn(output) > model.walks.count)) {
     throw new CannotRun(`TLC ended before it took ${model.walks.count} walks`);
@@ -49,6 +53,7 @@ function readOutput({ code, output, errors }, model) {
     states: statesIn(output),
     depth: lastOf(/depth of the complete state graph search is ([\d,]+)/g, output),
     trace: violated ? [...output.matchAll(/^State \d+: /gm)].length || 1 : null,
+    unnamed: unnamedStepsIn(output),
   };
 }
 

@@ -87,7 +87,7 @@ Promise(granters, to, n) ==
 EndPromise(voter) ==
     /\ promise[voter] # NoPromise
     /\ promise' = [promise EXCEPT ![voter] = NoPromise]
-    /\ UNCHANGED <<gone, highest, tenure, claims, lastNumber, hasNumberFallen>>
+    /\ UNCHANGED <<gone, highest, tenure, claims, lastNumber, hasNumberFallen, hearers>>
 
 (* A claim is open for less time than a promise outlasts its lease.  So a promise *)
 (* on which a lease rested when the claim was sent outlasts the claim too.        *)
@@ -109,19 +109,19 @@ Renew(h, granters) ==
     /\ \E known \in SUBSET SeemGone(h) : IsQuorum(Electorate, known, granters)
     /\ Promise(granters, h, tenure[h].number)
     /\ tenure' = [tenure EXCEPT ![h].grants = granters]
-    /\ UNCHANGED <<gone, claims, lastNumber, hasNumberFallen>>
+    /\ UNCHANGED <<gone, claims, lastNumber, hasNumberFallen, hearers>>
 
 (* A renewal that comes late, or whose reply is lost, binds a voter and helps no one. *)
 GrantInVain(v, m) ==
     /\ v \in Running /\ promise[v] = NoPromise /\ tenure[m].number > 0 /\ tenure[m].phase # "claiming"
     /\ Promise({v}, m, tenure[m].number)
-    /\ UNCHANGED <<gone, tenure, claims, lastNumber, hasNumberFallen>>
+    /\ UNCHANGED <<gone, tenure, claims, lastNumber, hasNumberFallen, hearers>>
 
 (* The claim has failed, or the lease is over and its run has ended. *)
 GiveUp(m) ==
     /\ tenure[m].phase # "idle"
     /\ tenure' = [tenure EXCEPT ![m] = Idle(@.number)]
-    /\ UNCHANGED <<gone, promise, highest, claims, lastNumber, hasNumberFallen>>
+    /\ UNCHANGED <<gone, promise, highest, claims, lastNumber, hasNumberFallen, hearers>>
 
 -----------------------------------------------------------------------------
 (* Claims (R22.4).  A poll binds no one, so a claim may come at any time. *)
@@ -135,7 +135,7 @@ Claim(m) ==
             [phase |-> "claiming", number |-> n, grants |-> {m}, knownGone |-> SeemGone(m) \cup KnownToLeave(m),
              bound |-> UNION {tenure[h].grants : h \in Holders}]]
     /\ claims' = claims + 1
-    /\ UNCHANGED <<gone, lastNumber, hasNumberFallen>>
+    /\ UNCHANGED <<gone, lastNumber, hasNumberFallen, hearers>>
 
 GrantClaim(v, m) ==
     /\ tenure[m].phase = "claiming" /\ v \notin tenure[m].grants
@@ -143,7 +143,7 @@ GrantClaim(v, m) ==
     /\ tenure[m].number > highest[v]
     /\ Promise({v}, m, tenure[m].number)
     /\ tenure' = [tenure EXCEPT ![m].grants = @ \cup {v}]
-    /\ UNCHANGED <<gone, claims, lastNumber, hasNumberFallen>>
+    /\ UNCHANGED <<gone, claims, lastNumber, hasNumberFallen, hearers>>
 
 (* A restarted process has forgotten its promise and grants anything, but it is no voter. *)
 Restarted == IF Restarts THEN {v + Size : v \in gone} ELSE {}
@@ -157,14 +157,14 @@ Win(m) ==
     /\ tenure' = [tenure EXCEPT ![m] = Holding(@.number, @.grants)]
     /\ lastNumber' = tenure[m].number
     /\ hasNumberFallen' = (hasNumberFallen \/ tenure[m].number <= lastNumber)
-    /\ UNCHANGED <<gone, promise, highest, claims>>
+    /\ UNCHANGED <<gone, promise, highest, claims, hearers>>
 
 (* A process that leaves ends its run first and grants nothing more, like one that crashes. *)
 Go(m) ==
     /\ m \in Running
     /\ gone' = gone \cup {m}
     /\ tenure' = [tenure EXCEPT ![m] = Idle(@.number)]
-    /\ UNCHANGED <<promise, highest, claims, lastNumber, hasNumberFallen>>
+    /\ UNCHANGED <<promise, highest, claims, lastNumber, hasNumberFallen, hearers>>
 
 (* R22.9: a voter hears the first holder, which it took for ended.  If that lease still rests on its *)
 (* promise, the promise binds again, and the voter gives up what it has claimed or won meanwhile.    *)
@@ -177,19 +177,17 @@ Revive(v) ==
        ELSE UNCHANGED <<promise, tenure>>
     /\ UNCHANGED <<gone, highest, claims, lastNumber, hasNumberFallen>>
 
-Step ==
-    \/ \E v \in Voters : PromiseExpires(v) \/ TakeRelease(v) \/ LearnHolderEnded(v)
-    \/ \E h \in Holders : \E granters \in SUBSET Voters : Renew(h, granters)
+Renewal(h) == h \in Holders /\ \E granters \in SUBSET Voters : Renew(h, granters)
+
+Next ==
+    \/ \E v \in Voters : PromiseExpires(v) \/ TakeRelease(v) \/ LearnHolderEnded(v) \/ Renewal(v) \/ GiveUp(v) \/ Revive(v)
     \/ \E m \in Claimants : Claim(m) \/ Win(m)
     \/ \E v \in Voters, m \in Claimants : GrantClaim(v, m)
-    \/ \E m \in Voters : GiveUp(m)
     \/ \E m \in Mortal : Go(m)
-
-Next == (Step /\ UNCHANGED hearers) \/ \E v \in Voters : Revive(v)
 
 Spec == Init /\ [][Next]_vars
 
-NextWithLateRequests == Next \/ \E v \in Voters, m \in Voters : GrantInVain(v, m) /\ UNCHANGED hearers
+NextWithLateRequests == Next \/ \E v \in Voters, m \in Voters : GrantInVain(v, m)
 
 SpecWithLateRequests == Init /\ [][NextWithLateRequests]_vars
 

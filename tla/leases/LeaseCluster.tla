@@ -211,18 +211,27 @@ Disturb ==
     \/ \E m \in Running : lastNumber > 0 /\ Upset(started, down, cut \cup {m})
     \/ cut # {} /\ Upset(started, down, {})
 
+CallMoves == \E c \in calls : Arrive(c) \/ Return(c)
+CallFails == \E c \in calls : Fail(c)
+MemberBeats == \E m \in Running : Beat(m)
+MemberCompetes == \E m \in Running : Compete(m)
+MemberNotices == \E m \in Running : Notice(m)
+MemberErrs == \E m \in Running : Err(m)
+MemberConsults == \E m \in Running : Consult(m)
+MemberPolls == \E m \in Running, other \in Running : Poll(m, other)
+MemberWorks == \E m \in Running : Work(m)
+MemberWithdraws == \E m \in Running : Quit(m) \/ Filter(m) \/ Leave(m)
+
 (* A walk takes each action equally often, and each value of `weight` is an action.  With equal weights, hardly a claim would be won. *)
 Next ==
-    \/ \E weight \in 1..40 : \E c \in calls : Arrive(c) \/ Return(c)
-    \/ \E weight \in 1..2 : \E c \in calls : Fail(c)
-    \/ \E weight \in 1..6 : \E m \in Running : Beat(m)
-    \/ \E weight \in 1..5 : \E m \in Running : Compete(m)
-    \/ \E weight \in 1..3 : \E m \in Running : Notice(m)
-    \/ \E weight \in 1..2 : \E m \in Running : Err(m)
-    \/ \E weight \in 1..2 : \E m \in Running : Consult(m)
-    \/ \E m \in Running, other \in Running : Poll(m, other)
-    \/ \E m \in Running : Work(m)
-    \/ \E m \in Running : Quit(m) \/ Filter(m) \/ Leave(m)
+    \/ \E weight \in 1..40 : CallMoves
+    \/ \E weight \in 1..2 : CallFails
+    \/ \E weight \in 1..6 : MemberBeats
+    \/ \E weight \in 1..5 : MemberCompetes
+    \/ \E weight \in 1..3 : MemberNotices
+    \/ \E weight \in 1..2 : MemberErrs
+    \/ \E weight \in 1..2 : MemberConsults
+    \/ MemberPolls \/ MemberWorks \/ MemberWithdraws
     \/ \E ticks \in {1, 2, 3, LeaseTime \div 2, LeaseTime - 3} : Pass(ticks)
     \/ \E weight \in 1..2 : Disturb
 

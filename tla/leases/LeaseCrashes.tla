@@ -36,6 +36,7 @@ Report(receivers, count, isOpen) ==
         IF m \in receivers THEN [version |-> reports + 1, count |-> count, isOpen |-> isOpen] ELSE record[m]]
 
 TakeOver(m) ==
+    /\ m \in up
     /\ stage = "vacant" /\ holder' = m /\ stage' = "waiting"
     /\ Report({m}, (Latest).count + (IF (Latest).isOpen THEN 1 ELSE 0), FALSE)
     /\ UNCHANGED <<up, crashes>>
@@ -47,6 +48,7 @@ Open ==
     /\ UNCHANGED <<up, holder, crashes>>
 
 Renew(m) ==
+    /\ m \in up
     /\ stage # "vacant"
     /\ record' = [record EXCEPT ![m] = record[holder]]
     /\ UNCHANGED <<up, holder, stage, reports, crashes>>
@@ -64,16 +66,14 @@ Crash ==
 
 \* The release carries the closed record to the successor.
 Release(successor) ==
+    /\ successor \in up
     /\ stage # "vacant" /\ successor # holder /\ stage' = "vacant" /\ holder' = 0
     /\ Report({holder, successor}, record[holder].count, FALSE)
     /\ UNCHANGED <<up, crashes>>
 
-Restart(m) == up' = up \cup {m} /\ UNCHANGED <<record, holder, stage, reports, crashes>>
+Restart(m) == m \notin up /\ up' = up \cup {m} /\ UNCHANGED <<record, holder, stage, reports, crashes>>
 
-Next ==
-    \/ Open \/ Begin \/ Crash
-    \/ \E m \in up : TakeOver(m) \/ Renew(m) \/ Release(m)
-    \/ \E m \in Members \ up : Restart(m)
+Next == Open \/ Begin \/ Crash \/ \E m \in Members : TakeOver(m) \/ Renew(m) \/ Release(m) \/ Restart(m)
 
 Spec == Init /\ [][Next]_vars
 

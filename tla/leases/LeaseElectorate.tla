@@ -191,14 +191,17 @@ GoAlone(m) ==
     /\ known' = [known EXCEPT ![m] = Founded(claims + 2, Side({m}, m))]
     /\ Take(m, {m})
 
+MemberGoesAlone == \E m \in Candidates : GoAlone(m)
+HolderRenews == \E granters \in SUBSET Running : Renew(granters)
+MemberClaims == \E m \in Running \ Passive, granters \in SUBSET Running : Claim(m, granters)
+MemberFounds == \E m \in Candidates, granters \in SUBSET Running : Found(m, granters)
+
 Next ==
-    \/ \E m \in Candidates : GoAlone(m)
+    \/ MemberGoesAlone
     \/ \E from \in Members, to \in Members : Tell(from, to)
-    \/ \E granters \in SUBSET Running : Renew(granters)
+    \/ HolderRenews
     \/ \E voters \in SUBSET Members : BeginChange(voters)
-    \/ EndChange \/ Lapse
-    \/ \E m \in Running \ Passive, granters \in SUBSET Running : Claim(m, granters)
-    \/ \E m \in Candidates, granters \in SUBSET Running : Found(m, granters)
+    \/ EndChange \/ Lapse \/ MemberClaims \/ MemberFounds
     \/ \E m \in Mortal : Go(m)
 
 Spec == Init /\ [][Next]_vars

@@ -50,10 +50,12 @@ AskQuorum(asker, asked) ==
         ELSE progress[v]]
 
 Tell(from, to) ==
+    /\ from \in Running /\ to \in Running
     /\ progress' = [progress EXCEPT ![to] = Later(@, progress[from])]
     /\ UNCHANGED <<gone, run, holder, number, attempts, successes>>
 
 Claim(m, granters) ==
+    /\ m \in Running /\ granters \subseteq Running
     /\ holder = 0 /\ number < Claims /\ run[m] = NoRun
     /\ AskQuorum(m, granters)
     /\ holder' = m /\ number' = number + 1
@@ -64,6 +66,7 @@ Lapse == holder # 0 /\ holder' = 0 /\ UNCHANGED <<gone, progress, run, number, a
 IsDue(last) == last.outcome \in {"none", "cancelled"} \/ (last.outcome = "begun" /\ last.member \in gone)
 
 Announce(m) ==
+    /\ m \in Running
     /\ holder = m /\ attempts < Attempts /\ run[m] = NoRun /\ IsDue(progress[m])
     /\ LET next == [number |-> number, attempt |-> progress[m].attempt + 1, member |-> m, outcome |-> "begun"]
        IN  /\ progress' = [progress EXCEPT ![m] = next]
@@ -72,6 +75,7 @@ Announce(m) ==
     /\ UNCHANGED <<gone, holder, number, successes>>
 
 Begin(m, granters) ==
+    /\ m \in Running /\ granters \subseteq Running
     /\ holder = m /\ run[m].stage = "announced"
     /\ AskQuorum(m, granters)
     /\ run' = [run EXCEPT ![m].stage = "working"]
@@ -83,10 +87,10 @@ End(member, result) ==
     /\ successes' = IF result = "succeeded" THEN successes + 1 ELSE successes
     /\ UNCHANGED <<gone, holder, number, attempts>>
 
-Succeed(m) == run[m].stage = "working" /\ End(m, "succeeded")
+Succeed(m) == m \in Running /\ run[m].stage = "working" /\ End(m, "succeeded")
 
 (* A run that fails is like one that is cancelled, and so is one that was announced and never begun. *)
-Cancel(m) == run[m] # NoRun /\ End(m, "cancelled")
+Cancel(m) == m \in Running /\ run[m] # NoRun /\ End(m, "cancelled")
 
 Go(m) ==
     /\ m \in Running
@@ -97,9 +101,9 @@ Go(m) ==
     /\ UNCHANGED <<progress, number, attempts, successes>>
 
 Next ==
-    \/ \E from \in Running, to \in Running : Tell(from, to)
-    \/ \E m \in Running, granters \in SUBSET Running : Claim(m, granters) \/ Begin(m, granters)
-    \/ \E m \in Running : Announce(m) \/ Succeed(m) \/ Cancel(m)
+    \/ \E from \in Voters, to \in Voters : Tell(from, to)
+    \/ \E m \in Voters, granters \in SUBSET Voters : Claim(m, granters) \/ Begin(m, granters)
+    \/ \E m \in Voters : Announce(m) \/ Succeed(m) \/ Cancel(m)
     \/ \E m \in Mortal : Go(m)
     \/ Lapse
 

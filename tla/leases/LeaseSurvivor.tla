@@ -69,7 +69,9 @@ Tick ==
     /\ now' = now + 1
     /\ UNCHANGED <<lost, cut, cutAt, holders>>
 
-Next == Split \/ Tick \/ \E voter \in Running : Claim(voter)
+VoterClaims == \E voter \in Running : Claim(voter)
+
+Next == Split \/ Tick \/ VoterClaims
 
 Spec == Init /\ [][Next]_vars
 

@@ -23,7 +23,7 @@
 (* How often a member renews in a minute (R13.5), and answers a caller in a*)
 (* second (R13.6), has no bound here: the model has no clock.              *)
 (***************************************************************************)
-EXTENDS Integers, FiniteSets, Sequences
+EXTENDS RecordOrder, FiniteSets, Sequences
 
 CONSTANTS
     Node,       \* the addresses: 1 .. N
@@ -72,21 +72,10 @@ Normal(record) ==
 Departed(generation) ==
     IF CanRefute /\ On("R13.2") THEN Rec(generation, MaxInc, "down") ELSE DownRec(generation)
 
-Rank(status) == IF status = "alive" THEN 0 ELSE IF status = "suspect" THEN 1 ELSE 2
-
 (* R2.2: whether the update replaces the known record of the same identity. *)
-SupersedesIfFinal(known, update) ==
-    CASE known.st = "down"                             -> FALSE
-      [] update.st = "down"                            -> TRUE
-      [] known.st = "alive" /\ update.st = "suspect"   -> update.i >= known.i
-      [] OTHER                                         -> update.i > known.i
-
-(* R13.1: the order by incarnation, then by status; or that of R2.2.       *)
 (* MemberRecord.supersedes                                                 *)
 Supersedes(known, update) ==
-    IF CanRefute
-    THEN update.i > known.i \/ (update.i = known.i /\ Rank(update.st) > Rank(known.st))
-    ELSE SupersedesIfFinal(known, update)
+    IF CanRefute THEN SupersedesIfRefutable(known, update) ELSE SupersedesIfFinal(known, update)
 
 -----------------------------------------------------------------------------
 (* One member.  me is what it knows:                                       *)
@@ -222,13 +211,19 @@ Reset(step) ==
         isActive == By(me, "R12.2") /\ ActiveOf(me) # {}
     IN [step EXCEPT !.state = [me EXCEPT !.conn = IF isActive THEN "active" ELSE "idle", !.await = isActive]]
 
+(* R6.2, R12.5: a member drops the record of the identity that it takes,   *)
+(* and the update about it.  OwnIdentity.clearAddress                      *)
+TakeOver(me, generation) ==
+    LET Without(record) == IF record.g = generation THEN None ELSE record
+    IN [me EXCEPT !.id.g = generation, !.mem[me.id.a] = Without(@), !.up[me.id.a] = Without(@)]
+
 (* R6.2: continues as a newer generation at the same address.  A batch may *)
 (* take the last active member down before it names us; then the active    *)
 (* part of the old one ends, which is notified.  OwnIdentity.assume        *)
 Assume(step, generation) ==
     LET me == step.state
         wasDefunct == me.conn = "defunct"
-        next == Reset([step EXCEPT !.state.id.g = generation])
+        next == Reset([step EXCEPT !.state = TakeOver(me, generation)])
         isOver == me.conn = "active" /\ ActiveOf(me) = {}
         ended == IF isOver THEN Notify(next, "idle", me.id.a, me.id.g) ELSE next
         told == IF wasDefunct THEN ended ELSE [ended EXCEPT !.state.up[me.id.a] = Departed(me.id.g)]
@@ -239,7 +234,13 @@ CanRenew(me) == me.id.a \in Renewable
 RenewTo(step, generation) ==
     Notify(Assume(step, generation), "rejoin", step.state.id.a, generation)
 
-Renew(step) == RenewTo(step, step.state.id.g + 1)
+(* R5.3: the next generation.  R19.4: where a Down is final, one above a   *)
+(* still newer one that the table has at our address.  OwnIdentity.renewed *)
+Renew(step) ==
+    LET me == step.state
+        next == me.id.g + 1
+        rival == me.mem[me.id.a].g
+    IN RenewTo(step, IF ~CanRefute /\ me.id.a \notin Foca /\ rival > next THEN rival + 1 ELSE next)
 
 (* R13.5: a newer generation holds our address: we renew to above it, in   *)
 (* one leap.  One that cannot renew, and is told by a TurnUndead, is       *)
@@ -561,11 +562,20 @@ InTurn(before, after, address) ==
     IN /\ \A j \in told : (after.notes[j].k = "up") <=> upAfter(j)
        /\ IsActive(after.state.mem[address]) <=> upAfter(Len(after.notes))
 
+(* Whether a change of one identity's record is allowed: its status gets   *)
+(* better only with a higher incarnation, and its incarnation never falls. *)
+(* In foca's order a Down is final instead.  This judges Supersedes, so it *)
+(* must not use that operator.                                             *)
+MayFollow(before, after) ==
+    LET getsWorse == before.st # "down" /\ after.st # "alive"
+        isLater == after.i > before.i \/ (after.i = before.i /\ getsWorse)
+    IN IF On("R13.1") THEN isLater ELSE before.st # "down" /\ (after.st = "down" \/ isLater)
+
 (* What may become of a record in one step (R2.2, R2.3, R7.6).             *)
 Forward(before, after, event) ==
     CASE before.st = "none"                          -> TRUE
       [] after.st = "none"                           -> before.st = "down" /\ event = "forget"
-      [] after.st # "none" /\ after.g = before.g     -> after = before \/ Supersedes(before, after)
+      [] after.st # "none" /\ after.g = before.g     -> after = before \/ MayFollow(before, after)
       [] OTHER                                       -> after.g > before.g
 
 (* What must hold of every step of a member, seen from outside.            *)
@@ -577,6 +587,7 @@ Flaws(before, event, after) ==
     LET undead == {q \in after.out : q.k = "turnundead"}
         pings == {q \in after.out : q.k \in {"ping", "indirectping"}}
         same == after.state.id = before.id
+        unmoved == same /\ after.state.inc = before.inc
     IN (IF \E q \in undead : Knows(after.state, q.dst) THEN {"TurnUndeadOnlyToDown"} ELSE {})
        \cup
        (IF event = "expire" /\ \E x \in Node :
@@ -584,7 +595,7 @@ Flaws(before, event, after) ==
              /\ before.mem[x].st = "alive"
         THEN {"OnlySuspectsExpire"} ELSE {})
        \cup
-       (IF event \in {"receive-turnundead", "receive-reproach"} /\ ~Moved(before, after.state) /\ undead # {}
+       (IF event \in {"receive-turnundead", "receive-reproach"} /\ unmoved /\ undead # {}
         THEN {"NoTurnUndeadStorm"} ELSE {})
        \cup
        (IF before.left /\ event # "caller" /\
@@ -614,7 +625,8 @@ Flaws(before, event, after) ==
        (IF \E x \in Node : ~InTurn(before, after, x)
         THEN {"EventsMatchTable"} ELSE {})
        \cup
-       (IF \E x \in Node : ~Forward(before.mem[x], after.state.mem[x], event)
+       (IF \E x \in Node : /\ ~Forward(before.mem[x], after.state.mem[x], event)
+                           /\ after.state.id # [a |-> x, g |-> before.mem[x].g]    \* R6.2
         THEN {"RecordsMoveForward"} ELSE {})
        \cup
        (IF CanRefute /\ \E q \in undead : q.ups[q.dst.a] = None
@@ -800,14 +812,23 @@ RestartBehind(n) ==
     /\ Burn("backdate")
     /\ UNCHANGED <<net, gen, dead, flaw>>
 
+(* TLC names a step after its action only if the quantifiers around that   *)
+(* action range over constants.  So the choice of a packet or a timer is   *)
+(* an action with a name.                                                  *)
+DeliverPacket == \E p \in net : Deliver(p)
+RepeatPacket == \E p \in net : Repeat(p)
+LosePacket == \E p \in net : Lose(p)
+PacketVanishes == \E p \in net : Vanish(p)
+SuspicionTimerFires(n) == \E t \in st[n].susp : Timeout(n, t)
+RemovalTimerFires(n) == \E t \in st[n].rem : ForgetDown(n, t)
+
 Next ==
-    \/ \E p \in net : Deliver(p) \/ Repeat(p) \/ Lose(p) \/ Vanish(p)
+    \/ DeliverPacket \/ RepeatPacket \/ LosePacket \/ PacketVanishes
     \/ \E n \in Node : \/ AskDown(n) \/ CallLeave(n) \/ CallReuse(n) \/ CallChange(n)
                        \/ Crash(n) \/ Restart(n) \/ RestartBehind(n)
                        \/ \E m \in Node : \/ Ping(n, m) \/ FailedProbe(n, m) \/ FalseSuspicion(n, m)
                                           \/ Join(n, m) \/ Spend(n, m) \/ ForgetTombstone(n, m)
-                       \/ \E t \in st[n].susp : Timeout(n, t)
-                       \/ \E t \in st[n].rem : ForgetDown(n, t)
+                       \/ SuspicionTimerFires(n) \/ RemovalTimerFires(n)
 
 Spec == Init /\ [][Next]_vars
 SpecJoined == InitJoined /\ [][Next]_vars

@@ -168,8 +168,12 @@ Lose(p) ==
     /\ Burn("loss")
     /\ UNCHANGED <<st, turn, sent, packets, flaw>>
 
+DeliverPacket == \E p \in net : Deliver(p)
+RepeatPacket == \E p \in net : Repeat(p)
+LosePacket == \E p \in net : Lose(p)
+
 Next ==
-    \/ \E p \in net : Deliver(p) \/ Repeat(p) \/ Lose(p)
+    \/ DeliverPacket \/ RepeatPacket \/ LosePacket
     \/ \E n \in Node : \/ Publish(n)
                        \/ \E m \in Node : Ride(n, m) \/ Broadcast(n, m)
 

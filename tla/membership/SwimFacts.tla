@@ -4,7 +4,7 @@
 (* stated; an observer may learn any of them at any time, in any order and *)
 (* again.  That is loss, delay, duplication and reordering in one variable.*)
 (***************************************************************************)
-EXTENDS Integers
+EXTENDS RecordOrder
 
 CONSTANTS
     Observer,    \* the members that observe the subject
@@ -27,17 +27,11 @@ Unknown == Rec(0, 0, "none")
 (* R12.8.  MemberRecord.create *)
 DownOf(generation, incarnation) == Rec(generation, IF On("R12.8") THEN 0 ELSE incarnation, "down")
 
-(* R2.2, R2.3.  MemberRecord.supersedes, Merging.update *)
-Supersedes(known, update) ==
-    CASE known.st = "down"                           -> FALSE
-      [] update.st = "down"                          -> TRUE
-      [] known.st = "alive" /\ update.st = "suspect" -> update.i >= known.i
-      [] OTHER                                       -> update.i > known.i
-
+(* R2.2, R2.3, in foca's order.  Merging.update *)
 Merge(known, update) ==
     IF known.g > update.g THEN known
     ELSE IF update.g > known.g THEN update
-    ELSE IF Supersedes(known, update) THEN update ELSE known
+    ELSE IF SupersedesIfFinal(known, update) THEN update ELSE known
 
 Init ==
     /\ subject = [g |-> 1, i |-> 0]
@@ -84,10 +78,9 @@ Renew ==
     /\ facts' = facts \cup {Rec(subject.g + 1, 0, "alive"), DownOf(subject.g, 0)}
     /\ UNCHANGED <<view, seen>>
 
-Next ==
-    \/ Refute \/ Renew
-    \/ \E o \in Observer : \/ Suspect(o) \/ Expire(o)
-                           \/ \E f \in facts : Learn(o, f)
+LearnFact(o) == \E f \in facts : Learn(o, f)
+
+Next == Refute \/ Renew \/ \E o \in Observer : Suspect(o) \/ Expire(o) \/ LearnFact(o)
 
 Spec == Init /\ [][Next]_vars
 

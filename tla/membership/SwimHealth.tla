@@ -128,11 +128,16 @@ Observe ==
     /\ IF On("R14.4") THEN NoProbe /\ ForgetAnswers ELSE UNCHANGED <<vars, nacks, direct, got>>
     /\ UNCHANGED <<suspects, links, unfair>>
 
+AnswerAtPeer == PeerAnswers /\ UNCHANGED mine
+ForwardedAckCounts == ForwardedAckArrives /\ UNCHANGED mine
+DirectAckArrives == \E q \in net : ReceiveDirect(q)
+HelperGivesUp == \E q \in net : GiveUp(q)
+NackArrives == \E q \in net : ReceiveNack(q)
+
 NextHealth ==
     \/ LastProbe \/ AskHelpers \/ RefuteOurs \/ Observe
     \/ \E m \in Peer : NextProbe(m)
-    \/ \E q \in net : \/ (Answer(q) \/ ReceiveForwardedAck(q)) /\ UNCHANGED mine
-                      \/ ReceiveDirect(q) \/ GiveUp(q) \/ ReceiveNack(q)
+    \/ AnswerAtPeer \/ ForwardedAckCounts \/ DirectAckArrives \/ HelperGivesUp \/ NackArrives
 
 SpecHealth == InitHealth /\ [][NextHealth]_all
 

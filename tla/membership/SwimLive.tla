@@ -47,19 +47,6 @@ KeepAskingSeed(n, m) ==
     /\ By(st[n], "R12.3") /\ n \in run /\ n # m /\ st[n].conn = "idle"
     /\ SendNews(n, Announce(st[n], [a |-> m, g |-> 0]).out)
 
-Trouble ==
-    \/ \E p \in net : Repeat(p) \/ Lose(p)
-    \/ \E n \in Node : \/ CallLeave(n) \/ CallReuse(n) \/ CallChange(n) \/ Crash(n) \/ Restart(n)
-                       \/ \E m \in Node : FalseSuspicion(n, m) \/ Join(n, m) \/ Spend(n, m)
-                                          \/ ForgetTombstone(n, m)
-                       \/ \E t \in st[n].rem : ForgetDown(n, t)
-
-Work ==
-    \/ \E p \in net : Deliver(p) \/ Vanish(p)
-    \/ \E n \in Node : \/ KeepAskingDown(n)
-                       \/ \E m \in Node : \/ Probe(n, m) \/ FailedProbe(n, m) \/ KeepAskingSeed(n, m)
-                       \/ \E t \in st[n].susp : Timeout(n, t)
-
 -----------------------------------------------------------------------------
 (* Weak fairness of each kind of work.  WF_vars(A) says the same, but TLC   *)
 (* takes minutes a state for ENABLED of the operators of Swim.  So each     *)
@@ -94,9 +81,6 @@ Busy ==
     \/ \E n \in Node : MayAsk(n)
     \/ \E n \in Node, m \in Node : MayProbe(n, m) \/ MayFail(n, m) \/ MayTimeout(n, m)
 
-(* There is no work: time passes. *)
-Rest == ~Busy /\ beat' = ~beat /\ UNCHANGED vars
-
 (* What can have no effect any more is removed at once, before any other   *)
 (* step: packets to identities that no longer exist, and timers of         *)
 (* suspicions that no longer stand (R12.1).  The moment makes no           *)
@@ -115,13 +99,42 @@ Sweep ==
     /\ IsLitter
     /\ net' = net \ DeadLetters
     /\ st' = [n \in Node |-> [st[n] EXCEPT !.susp = @ \ Void(n)]]
+    /\ beat' = FALSE
     /\ UNCHANGED <<run, gen, fuel, dead, flaw>>
 
+(* There is no work: time passes. *)
+Rest == ~IsLitter /\ ~Busy /\ beat' = ~beat /\ UNCHANGED vars
+
 LiveVars == <<st, run, net, gen, fuel, dead, flaw, beat>>
-LiveNext ==
-    \/ IsLitter /\ Sweep /\ beat' = FALSE
-    \/ ~IsLitter /\ (Trouble \/ Work) /\ beat' = FALSE
-    \/ ~IsLitter /\ Rest
+
+(* The steps of Swim under names of their own, for counterexamples.        *)
+Acts == ~IsLitter /\ beat' = FALSE
+
+PacketArrives == Acts /\ (DeliverPacket \/ PacketVanishes)
+MemberAsks == Acts /\ \E n \in Node : KeepAskingDown(n) \/ \E m \in Node : KeepAskingSeed(n, m)
+MemberProbes == Acts /\ \E n \in Node, m \in Node : Probe(n, m)
+ProbeFails == Acts /\ \E n \in Node, m \in Node : FailedProbe(n, m)
+SuspicionExpires == Acts /\ \E n \in Node : SuspicionTimerFires(n)
+
+PacketIsRepeated == Acts /\ RepeatPacket
+PacketIsLost == Acts /\ LosePacket
+MemberIsWronglySuspected == Acts /\ \E n \in Node, m \in Node : FalseSuspicion(n, m)
+MemberJoins == Acts /\ \E n \in Node, m \in Node : Join(n, m)
+MemberLeaves == Acts /\ \E n \in Node : CallLeave(n)
+IdentityIsReused == Acts /\ \E n \in Node : CallReuse(n)
+IdentityChanges == Acts /\ \E n \in Node : CallChange(n)
+MemberCrashes == Acts /\ \E n \in Node : Crash(n)
+MemberRestarts == Acts /\ \E n \in Node : Restart(n)
+UpdateIsSpent == Acts /\ \E n \in Node, m \in Node : Spend(n, m)
+MemberForgets == Acts /\ \E n \in Node : RemovalTimerFires(n) \/ \E m \in Node : ForgetTombstone(n, m)
+
+Work == PacketArrives \/ MemberAsks \/ MemberProbes \/ ProbeFails \/ SuspicionExpires
+
+Trouble ==
+    \/ PacketIsRepeated \/ PacketIsLost \/ MemberIsWronglySuspected \/ MemberJoins \/ MemberLeaves
+    \/ IdentityIsReused \/ IdentityChanges \/ MemberCrashes \/ MemberRestarts \/ UpdateIsSpent \/ MemberForgets
+
+LiveNext == Sweep \/ Trouble \/ Work \/ Rest
 
 Fair ==
     /\ \A a \in Node, b \in Node, k \in Kinds :

@@ -7,7 +7,7 @@
 (* There is nothing to step through: the initial states are all triples of *)
 (* records, and the properties are invariants of them.                     *)
 (***************************************************************************)
-EXTENDS Integers
+EXTENDS RecordOrder
 
 CONSTANTS
     MaxGen,  \* generations 1 .. MaxGen of one address
@@ -27,30 +27,17 @@ Records == IF Order = "foca" THEN AllRecords
            ELSE IF Order = "refutable" THEN {r \in AllRecords : r.st = "down" \/ r.i < MaxInc}
            ELSE {r \in AllRecords : Order = "hybrid" \/ r.st # "down" \/ r.i = 0}
 
-(* R2.2.  MemberRecord.supersedes *)
-Supersedes(known, update) ==
-    CASE known.st = "down"                           -> FALSE
-      [] update.st = "down"                          -> TRUE
-      [] known.st = "alive" /\ update.st = "suspect" -> update.i >= known.i
-      [] OTHER                                       -> update.i > known.i
-
 (* A tempting order that must not be used: Down is final, and yet an old   *)
 (* Down loses to a newer Alive.                                            *)
 SupersedesHybrid(known, update) ==
     CASE known.st = "down"  -> FALSE
       [] update.st = "down" -> update.i >= known.i
-      [] OTHER              -> Supersedes(known, update)
-
-Rank(status) == IF status = "alive" THEN 0 ELSE IF status = "suspect" THEN 1 ELSE 2
-
-(* R13.1: by incarnation, then by status.  MemberRecord.supersedes *)
-SupersedesRefutable(known, update) ==
-    update.i > known.i \/ (update.i = known.i /\ Rank(update.st) > Rank(known.st))
+      [] OTHER              -> SupersedesIfFinal(known, update)
 
 InOrder(known, update) ==
     CASE Order = "hybrid"                    -> SupersedesHybrid(known, update)
-      [] Order = "refutable"                 -> SupersedesRefutable(known, update)
-      [] Order \notin {"hybrid", "refutable"} -> Supersedes(known, update)
+      [] Order = "refutable"                 -> SupersedesIfRefutable(known, update)
+      [] Order \notin {"hybrid", "refutable"} -> SupersedesIfFinal(known, update)
 
 (* R2.3 for different generations, R2.2 or R13.1 for one.  Merging.update *)
 Merge(known, update) ==

@@ -102,10 +102,14 @@ ReceiveForwardedAck(q) ==
     /\ helpers' = helpers \ {q.f}
     /\ UNCHANGED <<number, target, indirect, net, heard, suspects>>
 
+PeerAnswers == \E q \in net : Answer(q)
+AckArrives == \E q \in net : ReceiveAck(q)
+ForwardedAckArrives == \E q \in net : ReceiveForwardedAck(q)
+
 Next ==
     \/ SendIndirectProbe
     \/ \E m \in Peer : Probe(m)
-    \/ \E q \in net : Answer(q) \/ ReceiveAck(q) \/ ReceiveForwardedAck(q)
+    \/ PeerAnswers \/ AckArrives \/ ForwardedAckArrives
 
 Spec == Init /\ [][Next]_vars
 

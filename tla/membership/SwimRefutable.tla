@@ -50,4 +50,13 @@ TombstonesGiveWay ==
             said == p.ups[p.src.a]
         IN (p.dst = me.id /\ p.to = NoOne /\ p.src.a # me.id.a /\ stone.g = p.src.g /\ p.si > stone.i)
            => IF said = Departed(p.src.g) THEN then.mem[p.src.a] = said ELSE Knows(then, p.src)
+
+(* R13.4: a member that refutes a TurnUndead tells its sender so, even if  *)
+(* it has that sender as Down.                                             *)
+AccusersAreTold ==
+    \A p \in net : (p.k = "turnundead" /\ p.dst.a \in run) =>
+        LET me == st[p.dst.a]
+            step == Receive(me, p)
+        IN (step.state.id # me.id \/ step.state.inc # me.inc) =>
+               \E q \in step.out : q.dst = p.src /\ q.src = step.state.id /\ q.si = step.state.inc
 =============================================================================

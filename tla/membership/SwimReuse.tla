@@ -34,11 +34,13 @@ InitForgotten ==
 Hears(p) ==
     heard' = IF p.dst.a # 1 /\ (p.src.a = 1 \/ IsActive(p.ups[1])) THEN heard \cup {p.dst.a} ELSE heard
 
-ReuseNext ==
-    \/ \E p \in net : (Deliver(p) \/ Repeat(p)) /\ Hears(p)
-    \/ \E p \in net : (Lose(p) \/ Vanish(p)) /\ UNCHANGED heard
-    \/ (CallReuse(1) \/ Join(1, 2)) /\ UNCHANGED heard
-    \/ ~Has("join") /\ \E n \in Node, m \in Node : Ping(n, m) /\ UNCHANGED heard
+PacketArrives == \E p \in net : (Deliver(p) \/ Repeat(p)) /\ Hears(p)
+PacketIsLost == (LosePacket \/ PacketVanishes) /\ UNCHANGED heard
+IdentityIsReused == CallReuse(1) /\ UNCHANGED heard
+MemberJoins == Join(1, 2) /\ UNCHANGED heard
+MemberProbes == ~Has("join") /\ \E n \in Node, m \in Node : Ping(n, m) /\ UNCHANGED heard
+
+ReuseNext == PacketArrives \/ PacketIsLost \/ IdentityIsReused \/ MemberJoins \/ MemberProbes
 
 reuseVars == <<st, run, net, gen, fuel, dead, flaw, heard>>
 SpecReuse == InitForgotten /\ [][ReuseNext]_reuseVars

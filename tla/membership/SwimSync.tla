@@ -11,7 +11,7 @@
 (* every order and loss is among the behaviours, and every sync that is    *)
 (* cut off.                                                                *)
 (***************************************************************************)
-EXTENDS Integers, FiniteSets
+EXTENDS RecordOrder, FiniteSets
 
 CONSTANTS
     Node,      \* the members that sync, from 1 on
@@ -44,17 +44,16 @@ IsActive(record) == record.st \in {"alive", "suspect"}
 (* Row.isShared                                                            *)
 IsShared(record) == IsActive(record) \/ record.st = "lone"
 
-Rank(status) ==
-    CASE status = "unknown" -> 0 [] status = "alive" -> 1 [] status = "suspect" -> 2
-      [] status = "lone" -> 3 [] status \in {"down", "forgotten"} -> 4
+IsDeclared(record) == record.st \in {"down", "forgotten"}
 
-(* R13.1, R13.7: by incarnation, then by status.  A tombstone stands for   *)
-(* the Down that was forgotten.  What others say to be Down is no longer   *)
-(* our view alone (R16.1).  MemberRecord.supersedes, Merging.agree         *)
+(* R13.1, R13.7: "lone" and a tombstone rank as the Down that they stand   *)
+(* for.  What others say to be Down is no longer our view alone (R16.1).   *)
+(* MemberRecord.supersedes, Merging.agree                                  *)
 Supersedes(known, update) ==
-    \/ known.st = "unknown"
-    \/ update.i > known.i
-    \/ update.i = known.i /\ Rank(update.st) > Rank(known.st)
+    LET Ranked(record) == IF IsActive(record) THEN record ELSE Rec("down", record.i)
+    IN \/ known.st = "unknown"
+       \/ update.st # "unknown" /\ SupersedesIfRefutable(Ranked(known), Ranked(update))
+       \/ known.st = "lone" /\ IsDeclared(update) /\ update.i = known.i
 
 (* R2, R12.7: one record about a subject.  Merging.update *)
 Merge(known, update) ==
@@ -164,7 +163,6 @@ VARIABLES
 vars == <<views, peer, packets, syncs, changes, declared, pair, flaw>>
 
 Records == {r \in [st : Status, i : 0 .. MaxInc] : r.st = "unknown" => r.i = 0}
-IsDeclared(record) == record.st \in {"down", "forgotten"}
 
 Init ==
     /\ views \in [Node -> [Subject -> Records]]
@@ -231,12 +229,14 @@ Refute(member, subject) ==
     LET highest == CHOOSE i \in 0 .. MaxInc :
                        /\ \E m \in Node : views[m][subject].i = i
                        /\ \A m \in Node : views[m][subject].i <= i
-    IN /\ highest < MaxInc
+    IN /\ changes > 0
+       /\ highest < MaxInc
        /\ Change(member, subject, Rec("alive", highest + 1))
        /\ UNCHANGED declared
 
 (* R7.2: a probe fails. *)
 Suspect(member, subject) ==
+    /\ changes > 0
     /\ views[member][subject].st = "alive"
     /\ Change(member, subject, Rec("suspect", views[member][subject].i))
     /\ UNCHANGED declared
@@ -245,7 +245,8 @@ Suspect(member, subject) ==
 (* Merging.declareDown                                                     *)
 Expire(member, subject, status) ==
     LET incarnation == views[member][subject].i
-    IN /\ views[member][subject].st = "suspect"
+    IN /\ changes > 0
+       /\ views[member][subject].st = "suspect"
        /\ Change(member, subject, Rec(status, incarnation))
        /\ declared' = IF status = "down" THEN declared \cup {<<subject, incarnation>>} ELSE declared
 
@@ -253,35 +254,40 @@ Expire(member, subject, status) ==
 (* it was Down in our view alone (R16.1).  Forgetting.forget               *)
 Forget(member, subject) ==
     LET record == views[member][subject]
-    IN /\ record.st \in {"lone", "down"}
+    IN /\ changes > 0
+       /\ record.st \in {"lone", "down"}
        /\ Change(member, subject, IF record.st = "lone" THEN Unknown ELSE Rec("forgotten", record.i))
        /\ UNCHANGED declared
 
 (* R9.5: gossip arrives, of any age: that the subject is Alive, or that it *)
 (* was declared Down.                                                      *)
 HearAlive(member, subject, incarnation) ==
+    /\ changes > 0
     /\ \E m \in Node : views[m][subject].st # "unknown" /\ views[m][subject].i >= incarnation
     /\ Change(member, subject, Merge(views[member][subject], Rec("alive", incarnation)))
     /\ UNCHANGED declared
 
 HearDown(member, subject, incarnation) ==
+    /\ changes > 0
     /\ <<subject, incarnation>> \in declared
     /\ Change(member, subject, Merge(views[member][subject], Rec("down", incarnation)))
     /\ UNCHANGED declared
 
+ReceivePacket == \E p \in packets : Receive(p)
+
 Next ==
-    \/ \E p \in packets : Receive(p)
+    \/ ReceivePacket
     \/ \E m, n \in Node : Start(m, n)
-    \/ /\ changes > 0
-       /\ \E m \in Node, s \in Subject :
-             \/ Refute(m, s) \/ Suspect(m, s) \/ Forget(m, s)
-             \/ Expire(m, s, "down") \/ Expire(m, s, "lone")
-             \/ \E i \in 0 .. MaxInc : HearAlive(m, s, i) \/ HearDown(m, s, i)
+    \/ \E m \in Node, s \in Subject :
+          \/ Refute(m, s) \/ Suspect(m, s) \/ Forget(m, s)
+          \/ Expire(m, s, "down") \/ Expire(m, s, "lone")
+          \/ \E i \in 0 .. MaxInc : HearAlive(m, s, i) \/ HearDown(m, s, i)
 
 Spec == Init /\ [][Next]_vars
 
 (* One sync after the other, and nothing else happens. *)
-NextCalm == IF packets = {} THEN \E m, n \in Node : Start(m, n) ELSE \E p \in packets : Receive(p)
+StartWhenCalm == packets = {} /\ \E m, n \in Node : Start(m, n)
+NextCalm == StartWhenCalm \/ ReceivePacket
 SpecCalm == Init /\ [][NextCalm]_vars
 
 -----------------------------------------------------------------------------

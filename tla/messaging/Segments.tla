@@ -65,11 +65,11 @@ Reconnect ==
     /\ id' = id + 1 /\ first' = 0 /\ cut' = 0 /\ early' = {} /\ taken' = <<>>
     /\ UNCHANGED <<segments, answers>>
 
-Next ==
-    \/ Send \/ Forge \/ Answer \/ Reconnect
-    \/ \E one \in segments : Arrive(one)
-    \/ \E waiting \in early : Yield(waiting)
-    \/ \E reply \in answers : Acknowledge(reply)
+SegmentArrives == \E one \in segments : Arrive(one)
+SegmentIsYielded == \E waiting \in early : Yield(waiting)
+AnswerArrives == \E reply \in answers : Acknowledge(reply)
+
+Next == Send \/ Forge \/ Answer \/ Reconnect \/ SegmentArrives \/ SegmentIsYielded \/ AnswerArrives
 
 Spec == Init /\ [][Next]_vars
 

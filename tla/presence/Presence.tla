@@ -72,10 +72,9 @@ Receive ==
     /\ Handle(Head(channel))
     /\ UNCHANGED <<written, changed, changes, version>>
 
-Next ==
-    \/ Lose \/ Receive
-    \/ \E chosen \in All : Change(chosen) \/ SendPage(chosen)
-    \/ \E some \in SUBSET changed : Publish(some)
+PublishChanges == \E some \in SUBSET changed : Publish(some)
+
+Next == Lose \/ Receive \/ PublishChanges \/ \E chosen \in All : Change(chosen) \/ SendPage(chosen)
 
 Spec == Init /\ [][Next]_vars
 

@@ -48,17 +48,20 @@ Given(giver, taker, view, kept) ==
     IF taker # giver /\ Best(view) = taker /\ "give" \in Safeguards THEN kept ELSE 0
 
 Grant(me) ==
+    /\ me \notin crashed
     /\ Counts(me) /\ count[me] < Limit
     /\ count' = [count EXCEPT ![me] = @ + 1] /\ granted' = granted + 1
     /\ UNCHANGED <<owners, awaited, shared, crashed, channels, changes>>
 
 GrantByLocalQuota(me) ==
+    /\ me \notin crashed
     /\ shared[me] < Share
     /\ shared' = [shared EXCEPT ![me] = @ + 1] /\ granted' = granted + 1
     /\ UNCHANGED <<owners, awaited, count, crashed, channels, changes>>
 
 (* The owner answers again.  The report of the local quota may come too late to stop any grant, so it is left out. *)
 Recover(me) ==
+    /\ me \notin crashed
     /\ "share" \notin Safeguards /\ shared[me] > 0
     /\ shared' = [shared EXCEPT ![me] = 0]
     /\ UNCHANGED <<owners, awaited, count, crashed, channels, changes, granted>>
@@ -66,7 +69,8 @@ Recover(me) ==
 ChangeRole(me) ==
     LET joins == me \notin owners[me]
         next == IF joins THEN owners[me] \cup {me} ELSE owners[me] \ {me}
-    IN  /\ IsQuiet /\ changes < Changes /\ next # {}
+    IN  /\ me \notin crashed
+        /\ IsQuiet /\ changes < Changes /\ next # {}
         /\ owners' = [owners EXCEPT ![me] = next]
         /\ awaited' = [awaited EXCEPT ![me] = IF joins THEN Running \ {me} ELSE {}]
         /\ channels' = [channels EXCEPT ![me] = [to \in All |->
@@ -77,6 +81,7 @@ ChangeRole(me) ==
         /\ UNCHANGED <<shared, crashed, granted>>
 
 Receive(me, sender) ==
+    /\ me \notin crashed
     /\ channels[sender][me] # <<>>
     /\ LET told == Head(channels[sender][me])
            next == IF told.isOwner THEN owners[me] \cup {sender} ELSE owners[me] \ {sender}
@@ -92,6 +97,7 @@ Receive(me, sender) ==
 
 (* The only owner stops while the news of its replacement is under way, and so knows no instance that could take its count. *)
 StopUninformed(me) ==
+    /\ me \notin crashed
     /\ "heir" \notin Safeguards /\ owners[me] = {me}
     /\ \E heir \in Running \ {me} : heir \in owners[heir]
     /\ owners' = [other \in All |-> owners[other] \ {me}]
@@ -101,6 +107,7 @@ StopUninformed(me) ==
     /\ UNCHANGED <<shared, crashed, changes, granted>>
 
 Crash(me) ==
+    /\ me \notin crashed
     /\ Crashes > 0 /\ crashed = {} /\ IsQuiet /\ owners[me] # {me}
     /\ crashed' = {me}
     /\ owners' = [other \in All |-> owners[other] \ {me}]
@@ -109,10 +116,9 @@ Crash(me) ==
 
 Next ==
     \E one \in All :
-        /\ one \notin crashed
-        /\  \/ Grant(one) \/ GrantByLocalQuota(one) \/ Recover(one) \/ ChangeRole(one) \/ Crash(one)
-            \/ StopUninformed(one)
-            \/ \E peer \in All : Receive(one, peer)
+        \/ Grant(one) \/ GrantByLocalQuota(one) \/ Recover(one) \/ ChangeRole(one) \/ Crash(one)
+        \/ StopUninformed(one)
+        \/ \E peer \in All : Receive(one, peer)
 
 Spec == Init /\ [][Next]_vars
 

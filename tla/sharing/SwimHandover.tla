@@ -217,17 +217,28 @@ TakeNews(n, source, key) ==
         /\ Becomes(n, [me EXCEPT !.store = Kept(@, {value}),
                                  !.confirmed = IF Unconfirmed(n) = {} THEN {old \in @ : old.key # key} \cup {value} ELSE @])
 
+(* The steps of a member that is not stalled. *)
+Starts(n) == n \notin stalled /\ Start(n)
+BecomesReady(n) == n \notin stalled /\ BecomeReady(n)
+Leaves(n) == n \notin stalled /\ Leave(n)
+Rejoins(n) == n \notin stalled /\ Rejoin(n)
+Ends(n) == n \notin stalled /\ End(n)
+BeginsToStall(n) == n \notin stalled /\ Stall(n)
+WritesValue(n) == n \notin stalled /\ \E key \in Key, isLarge \in BOOLEAN : Write(n, key, isLarge)
+
+Partners(n) == IF n \in stalled THEN {} ELSE Awake(Node) \ {n}
+
+SyncsWithAnother(n) == \E other \in Partners(n) : Sync(n, other)
+HandsOverLeaves(n) == \E other \in Partners(n) : HandOverLeaves(n, other)
+HearsGossip(n) == \E other \in Partners(n), key \in Key : Gossip(other, n, key)
+FetchesValue(n) == \E other \in Partners(n), key \in Key : Fetch(n, other, key)
+HandsOverValue(n) == \E other \in Partners(n), key \in Key : HandOverValue(n, other, key)
+GetsNews(n) == \E other \in Partners(n), key \in Key : TakeNews(n, other, key)
+
 Next ==
     \E n \in Node :
-        \/ Resume(n)
-        \/ /\ n \notin stalled
-           /\ \/ Start(n) \/ BecomeReady(n) \/ Leave(n) \/ Rejoin(n) \/ End(n) \/ Stall(n)
-              \/ \E key \in Key, isLarge \in BOOLEAN : Write(n, key, isLarge)
-              \/ \E other \in Awake(Node) \ {n} :
-                  \/ Sync(n, other) \/ HandOverLeaves(n, other)
-                  \/ \E key \in Key :
-                      \/ Gossip(other, n, key) \/ Fetch(n, other, key)
-                      \/ HandOverValue(n, other, key) \/ TakeNews(n, other, key)
+        \/ Resume(n) \/ Starts(n) \/ BecomesReady(n) \/ Leaves(n) \/ Rejoins(n) \/ Ends(n) \/ BeginsToStall(n) \/ WritesValue(n)
+        \/ SyncsWithAnother(n) \/ HandsOverLeaves(n) \/ HearsGossip(n) \/ FetchesValue(n) \/ HandsOverValue(n) \/ GetsNews(n)
 
 Spec == Init /\ [][Next]_vars
 

@@ -97,12 +97,14 @@ Acknowledges(n, key, entry) ==
     /\ UNCHANGED <<left, logged>>
 
 Set(n, key) ==
+    /\ n \in Staying
     /\ latest[key] = 0 \/ rewrites < Rewrites
     /\ Acknowledges(n, key, NextValue(key))
     /\ rewrites' = rewrites + (IF latest[key] = 0 THEN 0 ELSE 1)
     /\ UNCHANGED removals
 
 Remove(n, key) ==
+    /\ n \in Staying
     /\ key \in AppKey /\ removals < Removals /\ ~IsRemoval(latest[key])
     /\ Acknowledges(n, key, NextRemoval(key))
     /\ removals' = removals + 1
@@ -116,6 +118,7 @@ Tell(sender, n, key) ==
 
 (* The members are alike, so they stop in their order.  One always stays. *)
 Leave(n) ==
+    /\ n \in Staying
     /\ n <= Stops /\ 1..(n - 1) \subseteq left /\ Staying # {n}
     /\ left' = left \cup {n}
     /\ UNCHANGED <<tables, latest, logged, removals, rewrites>>
@@ -132,12 +135,10 @@ HandOver(n, successor, key) ==
         /\ logged' = IF isNamed /\ entry > logged[key] THEN [logged EXCEPT ![key] = entry] ELSE logged
         /\ UNCHANGED <<left, latest, removals, rewrites>>
 
-Next ==
-    \E n \in Node :
-        \/ n \in Staying /\ Leave(n)
-        \/ \E key \in Key :
-            \/ n \in Staying /\ (Set(n, key) \/ Remove(n, key))
-            \/ \E other \in Staying \ {n} : IF n \in left THEN HandOver(n, other, key) ELSE Tell(n, other, key)
+HandOverItem(n, key) == n \in left /\ \E other \in Staying \ {n} : HandOver(n, other, key)
+TellItem(n, key) == n \notin left /\ \E other \in Staying \ {n} : Tell(n, other, key)
+
+Next == \E n \in Node : Leave(n) \/ \E key \in Key : Set(n, key) \/ Remove(n, key) \/ HandOverItem(n, key) \/ TellItem(n, key)
 
 Spec == Init /\ [][Next]_vars
 

@@ -289,14 +289,16 @@ Receive(p) ==
     /\ peer' = IF p.kind = "records" /\ peer[p.to] = p.from THEN [peer EXCEPT ![p.to] = NoOne] ELSE peer
     /\ UNCHANGED <<said, left, pair>>
 
+ReceivePacket == \E p \in packets : Receive(p)
+HearItem(m) == \E item \in said : Hear(m, item)
+SpendEvent(m) == \E event \in Of("event", views[m].items) : Spend(m, event)
+ForgetEvent(m) == \E event \in views[m].spent : Forget(m, event)
+
 Next ==
-    \/ \E p \in packets : Receive(p)
+    \/ ReceivePacket
+    \/ \E m \in Speaker : SayMetadata(m) \/ SetValue(m) \/ SayEvent(m) \/ Renew(m) \/ Restart(m)
     \/ \E m \in Node :
-          \/ GiveUp(m)
-          \/ m \in Speaker /\ (SayMetadata(m) \/ SetValue(m) \/ SayEvent(m) \/ Renew(m) \/ Restart(m))
-          \/ \E item \in said : Hear(m, item)
-          \/ \E event \in Of("event", views[m].items) : Spend(m, event)
-          \/ \E event \in views[m].spent : Forget(m, event)
+          \/ GiveUp(m) \/ HearItem(m) \/ SpendEvent(m) \/ ForgetEvent(m)
           \/ \E n \in Node : HearFrom(m, n) \/ Start(m, n)
 
 Spec == Init /\ [][Next]_vars
