@@ -18,7 +18,8 @@ internal sealed class StepChecks : IStepObserver<NodeIdentity>
     )
     {
         _history.Observe(@event, effects);
-        Assert.Empty(Checks.broken<NodeIdentity>(new(_rules, before, @event, after, effects, _history)));
+        var report = CheckReport.text<NodeIdentity>(new(_rules, before, @event, after, effects, _history));
+        Assert.True(report.Length == 0, report);
     }
 
     public void Stepping() { }
