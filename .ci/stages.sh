@@ -22,11 +22,12 @@ stage_lint() {
 }
 
 stage_models() {
-    with_npm node --test tla/engine/engine.test.cjs
+    with_npm node --test tla/engine/*.test.cjs
     with_npm tla/check --quick --engine "$engine"
     [ -n "$quick" ] || with_npm tla/mutants --engine tla-checker
     [ -n "$quick" ] || with_tlc tla/check --all
     [ -n "$quick" ] || with_tlc tla/mutants --only-tlc
+    [ -n "$quick" ] || with_tlc tla/mutants
     with_npm npx --yes dockerfile-utils@0.16.3 lint deploy/Dockerfile
 }
 

@@ -13,9 +13,11 @@ const { readOutput, statesIn } = require("./tlc-output.cjs");
 
 const HOME = path.dirname(__dirname);
 const PROGRESS_MS = 15_000;
+const SHORT_RUN_SECONDS = 8;
 
-/// Runs a program to its end. `watch` gets what it has printed so far, and says how far it is.
-function run(program, args, cwd, name, watch) {
+/// Runs a program to its end. `watch` gets what it has printed so far, and says how far it is. The program is
+/// stopped early if `isEnough` holds of that text.
+function run(program, args, cwd, name, watch, isEnough = () => false) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { cwd });
     const begin = Date.now();
@@ -26,6 +28,7 @@ function run(program, args, cwd, name, watch) {
     const timer = setInterval(() => {
       const seconds = Math.round((Date.now() - begin) / 1000);
       process.stderr.write(`${name}: ${seconds} s${watch(output)}\n`);
+      if (isEnough(output)) child.kill("SIGKILL");
     }, PROGRESS_MS);
     const end = () => clearInterval(timer);
     child.on("error", (error) => (end(), reject(error)));
@@ -50,12 +53,18 @@ function walkOptions({ walks }) {
   return ["-simulate", `num=${walks.count}`, "-depth", String(walks.depth), "-seed", String(walks.seed)];
 }
 
-/// Has TLC check the model, whose modules and configuration are in `folder`.
+/// In a short run, Java's optimizing compiler and its parallel collector cost more time than they save.
+const javaOptions = ({ seconds }) => (seconds <= SHORT_RUN_SECONDS ? ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"] : ["-XX:+UseParallelGC"]);
+
+/// Has TLC check the model, whose modules and configuration are in `folder`. A search ends beyond the model's `maxStates`.
 async function runTlc(jar, folder, model, cfg, name) {
-  const args = ["-XX:+UseParallelGC", "-cp", jar, "tlc2.TLC", "-workers", "1", "-metadir", path.join(folder, "states"),
-    ...walkOptions(model), "-config", cfg, model.module]; // prettier-ignore
+  // TLC copies its standard modules into the temporary folder, where runs side by side would overwrite each other's.
+  const args = [...javaOptions(model), `-Djava.io.tmpdir=${folder}`, "-cp", jar, "tlc2.TLC", "-workers", "1",
+    "-metadir", path.join(folder, "states"), ...walkOptions(model), "-config", cfg, model.module]; // prettier-ignore
   const progress = (text) => `, ${statesIn(text)?.toLocaleString("en") ?? "-"} states`;
-  const ran = await run("java", args, folder, name, progress);
+  const isTooLarge = (text) => statesIn(text) > model.maxStates;
+  const ran = await run("java", args, folder, name, progress, isTooLarge);
+  if (ran.code === null && isTooLarge(ran.output)) return { result: "unfinished", states: statesIn(ran.output) };
   return { ...readOutput(ran, model), seconds: ran.seconds, output: ran.output };
 }
 

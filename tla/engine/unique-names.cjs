@@ -5,7 +5,7 @@
 
 "use strict";
 
-const TOKEN = /\(\*[\s\S]*?\*\)|\\\*.*|"[^"]*"|\/\\|\\\/|\\\w+|\.\.+|==|=>|<<|>>|->|>=|<=|\|->|\w+|\n *|[\s\S]/g;
+const TOKEN = /\(\*[\s\S]*?\*\)|\\\*.*|"[^"]*"|\/\\|\\\/|\\\w+|\.\.+|==|<=>|=>|<<|>>|->|>=|<=|\|->|\w+|\n *|[\s\S]/g;
 
 const RESERVED = new Set(
   ("ASSUME ASSUMPTION AXIOM BOOLEAN CASE CHOOSE CONSTANT CONSTANTS DOMAIN ELSE ENABLED EXCEPT EXTENDS FALSE IF IN " +
@@ -21,6 +21,7 @@ const isBlank = (token) => /^(?:\s|\(\*|\\\*)/.test(token.text);
 function tokensOf(text) {
   const tokens = [...text.matchAll(TOKEN)].map(({ 0: found, index }) => ({
     text: found,
+    index,
     column: index - text.lastIndexOf("\n", index - 1) - 1,
   }));
   const solid = tokens.filter((token) => !isBlank(token));
@@ -103,4 +104,4 @@ function uniqueNames(text, globals, counter = { last: 0 }) {
   return layout(tokens);
 }
 
-module.exports = { globalsOf, uniqueNames };
+module.exports = { globalsOf, isBullet, parametersOf, tokensOf, uniqueNames };
