@@ -141,6 +141,23 @@ public sealed class FastCrashDetectionTests : PathTest
         Assert.Equal(0, EarlyDowns);
     }
 
+    /// <summary>No stream has ever brought the newcomer a packet, but the paused member's machine accepts the stream of its probe.</summary>
+    [Fact]
+    public void R16_10_A_paused_member_is_not_Down_early_for_one_whose_sidecar_has_started_late()
+    {
+        var all = Cluster.Form(2, Defaults, one => one.RejectsNewFlows = true);
+        var newcomer = Cluster.Start(Fast, all[0]);
+        newcomer.RejectTcpFor(3);
+        Cluster.Run(20);
+        Assert.True(newcomer.Member.Metadata.LacksStreams);
+
+        all[1].Process.Pause(3.9);
+        Cluster.Run(10);
+
+        Assert.Equal(0, EarlyDowns);
+        Assert.NotEmpty(newcomer.Process.Errands.OfType<CheckPortsClosed>());
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(60)]
