@@ -7,7 +7,7 @@ const { spawnSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
 const { test } = require("node:test");
-const { CannotRun } = require("./cannot-run.cjs");
+const { CannotRun, ModelError } = require("./cannot-run.cjs");
 const { keptConfigurations, readModels } = require("./configurations.cjs");
 const { hostCanSend, withoutPadding } = require("./host-packets.cjs");
 const { moduleFiles } = require("./modules.cjs");
@@ -66,6 +66,13 @@ test("states and depth are read from a complete run", () => {
 
 test("a run that ends with an error and no violation proves nothing", () => {
   assert.throws(() => readOutput(ran(151, "Error: The configuration file is wrong."), live), CannotRun);
+});
+
+test("an endless recursion is an error of the model, and a killed or starved TLC is not", () => {
+  const errorOf = (run) => { try { readOutput(run, live); } catch (error) { return error; } }; // prettier-ignore
+  assert.ok(errorOf({ ...ran(null), errors: 'Exception in thread "Thread-0" java.lang.StackOverflowError' }) instanceof ModelError);
+  assert.ok(!(errorOf(ran(null)) instanceof ModelError));
+  assert.ok(!(errorOf(ran(1, "Error: Java ran out of memory.")) instanceof ModelError));
 });
 
 const walk = { invariants: ["LeftIsFinal"], properties: [], walks: { count: 100, depth: 80, seed: 1 } };

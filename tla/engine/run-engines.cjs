@@ -24,7 +24,11 @@ function run(program, args, cwd, name, watch, isEnough = () => false) {
     let output = "";
     let errors = "";
     child.stdout.on("data", (data) => (output += data));
-    child.stderr.on("data", (data) => (errors += data));
+    child.stderr.on("data", (data) => {
+      errors += data;
+      // TLC 1.7.4 waits forever for a random walk whose thread has died, as in an endless recursion.
+      if (/^Exception in thread .*\n/m.test(errors)) child.kill("SIGKILL");
+    });
     const timer = setInterval(() => {
       const seconds = Math.round((Date.now() - begin) / 1000);
       process.stderr.write(`${name}: ${seconds} s${watch(output)}\n`);

@@ -39,6 +39,7 @@ const unnamedStepsIn = (text) => [...new Set(text.match(/(?<=^State \d+: <)(?:\w
 /// What a run of the model has shown.
 function readOutput({ code, output, errors }, model) {
   const violated = violatedIn(output);
+  if (violated === null && errors.includes("StackOverflowError")) throw new ModelError("TLC ran into an endless recursion");
   if (violated === null && code !== 0) {
     const why = /Error: (.*)/.exec(output)?.[1];
     const isOfModel = why !== undefined && code !== null && !/memory/i.test(why);

@@ -146,6 +146,13 @@ LeasesEndWithCause ==
                 \/ latest.op = "Request" /\ Before.tenure.number \in {Given.request.number, Given.request.released}
                 \/ View.heard \cup View.rejected \cup View.refuted # {})
 
+(* R22.13: a move between runs to a voter that answers ends the lease, at least while all voters answer. *)
+MovesEndTheLease ==
+    Stepped((latest.op = "Move" /\ KeepsHolding /\ After.runs = 0 /\ ~After.tenure.isYielding /\ After.electorate = Before.electorate) =>
+                LET able == {g.from : g \in {each \in After.tenure.grants : each.age < 3 * Second /\ ~each.isOfStopping}}
+                IN  ~(/\ After.electorate.old.voters = {} /\ Listed(After) \subseteq able /\ Departed(After) = {}
+                      /\ Given \in (Listed(After) \cap View.candidates) \ (After.stopping \cup {Me})))
+
 (* R22.3: a holder adds only members that have granted, and drops none that answers and has the job. *)
 ElectoratesChangeWithCause ==
     Stepped((KeepsHolding /\ After.electorate # Before.electorate) =>

@@ -8,7 +8,8 @@ EXTENDS LeaseSteps, Sequences
 
 CONSTANTS
     EventCount, \* how many events there are in a row
-    Period
+    Period,
+    IsFounded   \* whether the first event waits until the founders have a lease
 
 VARIABLES
     history,    \* the events so far, each with its kind, its member, and the holders and voters before it
@@ -31,7 +32,7 @@ TrueView(m) ==
             !.wonWitnessVotes = IF wins THEN @ \cup {vote} ELSE @,
             !.timeOfDay = Highest + 2]
 
-IsOutdated(m) == [TrueView(m) EXCEPT !.timeOfDay = views[m].timeOfDay] # views[m]
+IsOutdated(m) == views[m].timeOfDay = 1 \/ [TrueView(m) EXCEPT !.timeOfDay = views[m].timeOfDay] # views[m]
 IsBeatDue(m) == members[m].role = "holding" /\ \E g \in members[m].tenure.grants : g.from = m /\ g.age > 0
 MustReport(m) == members[m].role = "holding" /\ members[m].progress.number # members[m].tenure.number
 
@@ -80,7 +81,8 @@ IsEvent(kind, m) ==
     /\ since' = 0 /\ tried' = IF kind = "yield" THEN {m} ELSE {}
 
 MemberCrashes(m) == m \in Main /\ IsEvent("crash", m) /\ Upset(started, down \cup {m}, cut)
-MachineIsLost(m) == m \in Main /\ cut = {} /\ IsEvent("loss", m) /\ Upset(started, down, {m})
+(* R22.5: founders wait for a silent member that they have never talked to, so no machine is lost before the founding. *)
+MachineIsLost(m) == m \in Main /\ cut = {} /\ lastNumber > 0 /\ IsEvent("loss", m) /\ Upset(started, down, {m})
 JobIsRemoved(m) == m \in Main /\ members[m].jobs > 0 /\ IsEvent("quit", m) /\ Happen(m, "JobRemoved", 0)
 HolderYields(m) == m \in Main \cap Holders /\ IsEvent("yield", m) /\ Happen(m, "Yield", 0)
 MemberStarts(m) == m \notin started /\ IsEvent("start", m) /\ Upset(started \cup {m}, down, cut)
@@ -90,11 +92,14 @@ TimelyNext ==
     \/ \E m \in Mortal : MemberCrashes(m) \/ MachineIsLost(m) \/ JobIsRemoved(m) \/ HolderYields(m)
     \/ MemberStarts(Size)
 
-Timely == Init /\ history = <<>> /\ since = Period - 4 /\ tried = {} /\ [][TimelyNext]_<<vars, timeline>>
+Timely ==
+    /\ Init /\ history = <<>>
+    /\ IF IsFounded THEN since = Period - 4 /\ tried = {} ELSE since = Period /\ tried = Members
+    /\ [][TimelyNext]_<<vars, timeline>>
 
 -----------------------------------------------------------------------------
 IsQuiet == calls = {} /\ Task \in {"tick", "event"}
-IsSettled == calls = {} /\ since >= Period /\ IsQuiet
+IsSettled == clock > 0 /\ since >= Period /\ IsQuiet
 Last == history[Len(history)]
 Able == {m \in Main : members[m].jobs > 0}
 
@@ -121,6 +126,9 @@ VotersAreTheMembers ==
             /\ list.new.voters \ cut = Able
             /\ (history # <<>> /\ Witnessed = {}) => list.new.voters \cap cut = IF isUnchanged THEN Last.voters \cap cut ELSE {}
             /\ cut = {} => ((list.new.witnessVote # 0) <=> (Able \subseteq Witnessed /\ Able # {h}))
+
+(* R22.3: the electorate comes to rest.  The founding and each event cause at most two changes, of two steps each. *)
+ChangesComeToAnEnd == \A m \in Members : members[m].electorate.version.count <= 4 * (Len(history) + 1)
 
 (* R22.1, R22.3, R22.6: each member has promised the holder, and has its electorate and its progress. *)
 AllFollowTheHolder ==

@@ -12,7 +12,7 @@
 (* over when its timer fired, after that of the stage before it; and a     *)
 (* timer fires at any time, also long after it is due.                     *)
 (***************************************************************************)
-EXTENDS Integers, FiniteSets
+EXTENDS RecordOrder, FiniteSets
 
 CONSTANTS
     Other,        \* the addresses of the other members, from 2 on
@@ -108,13 +108,13 @@ Confirm(me, accuser) ==
 
 (* R2.2, R13.1: a Suspect record.  Merging.update                          *)
 HearSuspect(me, accuser) ==
-    IF accuser.i > me.i \/ (accuser.i = me.i /\ me.st = "alive") THEN Raise(me, accuser)
+    IF SupersedesIfRefutable(me, [i |-> accuser.i, st |-> "suspect"]) THEN Raise(me, accuser)
     ELSE IF Counts(me, accuser) THEN Confirm(me, accuser)
     ELSE Nothing(me)
 
 (* R5.2, R13.3: an Alive record.  Merging.update                           *)
 HearAlive(me, incarnation) ==
-    IF incarnation > me.i
+    IF SupersedesIfRefutable(me, [i |-> incarnation, st |-> "alive"])
     THEN [me EXCEPT !.st = "alive", !.i = incarnation, !.voices = {}, !.wanted = me.size]
     ELSE me
 
