@@ -59,6 +59,16 @@ let tests =
                     let told = exchange [ one; joiner ] (joiner.Step(AnnounceTo Given.me))
                     Expect.hasLength (eventsIn told) count $"at the age of {age} s"
 
+            testCase "R17.11 a first sync delivers an older event if the member was ready at its publication"
+            <| fun () ->
+                let config = Given.careful Given.refutable
+                let one = Given.coreWith config Given.me
+                let age = EventAge(20_000L, 15_000L, AgeCarriage.Required, true)
+                adopt one ((aged 15 1).WithAge age) |> ignore
+                let joiner = Given.coreWith config (Given.peer 2)
+                let told = exchange [ one; joiner ] (joiner.Step(AnnounceTo Given.me))
+                Expect.hasLength (eventsIn told) 1 "although it is 15 s old"
+
             testCase "R17.11 the short answer to a stranger's sync has an event with its age, or not at all"
             <| fun () ->
                 let ages =

@@ -12,7 +12,8 @@ CONSTANTS
     Freshness,   \* the age at which an event is no longer passed on
     MaxTransit,  \* how long all packets together may travel
     MaxTime,
-    Fix          \* the parts of the rule that are on: "compare", "travel", "news"
+    Settling,    \* the members that may become ready before they lose their peers and join again
+    Fix          \* the parts of the rule that are on: "compare", "travel", "news", "ready"
 
 VARIABLES
     members,  \* the state of each member
@@ -24,10 +25,12 @@ vars == <<members, now, transit>>
 On(part) == part \in Fix
 
 PublishedAt == 1
+Never == MaxTime + 1
 
 NewMember ==
     [phase     |-> "off",  \* then "running" and "ended"
      startedAt |-> 0,
+     readyAt   |-> Never,  \* the uptime at which it became ready
      got       |-> "no",   \* then "told", or why it was not: "tooOld" or "firstSync"
      age       |-> 0,      \* the age of its copy at the arrival
      arrival   |-> 0]      \* its uptime at the arrival
@@ -44,7 +47,8 @@ IsFresh(me) == me.got # "no" /\ AgeOf(me) < Freshness
 (* A member keeps the first copy, also if it does not deliver it.  Sharing.accept, EventAge.PrecedesStart *)
 Accepted(me, sentAge, uptime, isFirstSync) ==
     LET age == IF On("travel") THEN sentAge ELSE 0
-        outcome == IF isFirstSync /\ ~(age = 0 /\ On("news")) THEN "firstSync"
+        isNews == (age = 0 /\ On("news")) \/ (me.readyAt + age <= uptime /\ On("ready"))
+        outcome == IF isFirstSync /\ ~isNews THEN "firstSync"
                    ELSE IF age <= uptime \/ ~On("compare") THEN "told"
                    ELSE "tooOld"
     IN  IF me.got # "no" THEN me ELSE [me EXCEPT !.got = outcome, !.age = age, !.arrival = uptime]
@@ -68,6 +72,10 @@ Start(n) ==
     /\ members[n].phase = "off" /\ \A other \in Node : other < n => members[other].phase # "off"
     /\ Becomes(n, [NewMember EXCEPT !.phase = "running", !.startedAt = now])
 
+BecomeReady(n) ==
+    /\ n \in Running \cap Settling /\ members[n].readyAt = Never /\ members[n].got = "no"
+    /\ Becomes(n, [members[n] EXCEPT !.readyAt = Uptime(members[n], now)])
+
 (* A member that never had the event changes nothing by its stop. *)
 Stop(n) == n \in Running /\ members[n].got # "no" /\ Becomes(n, [NewMember EXCEPT !.phase = "ended"])
 
@@ -83,7 +91,7 @@ Pass(sender, n, delay, isFirstSync) ==
 Next ==
     \/ Tick \/ Publish
     \/ \E n \in Node :
-        \/ Start(n) \/ Stop(n)
+        \/ Start(n) \/ BecomeReady(n) \/ Stop(n)
         \/ \E sender \in Node \ {n}, delay \in 0..MaxTransit, isFirstSync \in BOOLEAN : Pass(sender, n, delay, isFirstSync)
 
 Spec == Init /\ [][Next]_vars
@@ -97,6 +105,10 @@ NoEventPrecedesItsReceiver ==
 RunningMembersAreTold ==
     \A n \in Running : members[n].startedAt <= PublishedAt =>
         members[n].got \in {"no", "told"} \/ (members[n].got = "firstSync" /\ members[n].age > 0)
+
+(* A member that was ready at the publication is told the event in any case. *)
+ReadyMembersAreTold ==
+    \A n \in Running : members[n].startedAt + members[n].readyAt <= PublishedAt => members[n].got \in {"no", "told"}
 
 (* Passing an event on does not renew it. *)
 NoCopyOutlastsFreshness ==

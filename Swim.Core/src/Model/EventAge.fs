@@ -15,7 +15,10 @@ type internal AgeCarriage =
 /// R17.11: how old an event was when it reached this member, and when it arrived. Packets carry only durations, because clocks differ. The core has no clock,
 /// so the host's codec creates this value when it reads an event, and adds the time since the arrival when it writes the event.
 [<Sealed; AllowNullLiteral>]
-type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage) =
+type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage, wasReady: bool) =
+
+    new(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage) =
+        EventAge(arrivedAt, atArrival, carriage, false)
 
     /// For how many milliseconds this member had been running when the event arrived, or when it published the event itself.
     member _.ArrivedAt: int64 = arrivedAt
@@ -28,8 +31,12 @@ type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage
     /// Whether the event was published before this member started.
     member _.PrecedesStart: bool = atArrival > arrivedAt
 
-    /// Whether the event was published after this member started, and at most three seconds ago. Gossip may still be spreading such an event.
-    member age.IsNews: bool = atArrival <= 3000L && not age.PrecedesStart
+    /// Whether this member was a ready member of a cluster when the event was published.
+    member _.WasReady: bool = wasReady
+
+    /// Whether even a member that joins delivers the event: it was ready at the publication and has only lost its peers since, or the event was
+    /// published after its start and at most three seconds ago, so that gossip may still be spreading it.
+    member age.IsNews: bool = wasReady || (atArrival <= 3000L && not age.PrecedesStart)
 
     /// Returns the event's age in milliseconds at the time when this member has been running for `uptime` milliseconds.
     member _.At(uptime: int64) : int64 = atArrival + max 0L (uptime - arrivedAt)

@@ -80,7 +80,7 @@ type SharedItem<'TIdentity>
             item
         else
             let carriage = item.Age.Carriage ^^^ AgeCarriage.Omitted
-            item.WithAge(EventAge(item.Age.ArrivedAt, item.Age.AtArrival, carriage))
+            item.WithAge(EventAge(item.Age.ArrivedAt, item.Age.AtArrival, carriage, item.Age.WasReady))
 
     // Each notice has a notice in turn, so a serializer would never end.
     /// Returns a copy of the item without its content.

@@ -56,6 +56,9 @@ internal sealed partial class HostedMember
     public OwnWrites Writes { get; }
     public MemberLife Life { get; }
 
+    /// <summary>R17.11: the time of <see cref="Clock"/> since which the member has been ready, or <see cref="long.MaxValue"/> if it is not ready.</summary>
+    public long ReadySince { get; private set; } = long.MaxValue;
+
     public bool IsStopped => Life.Now.Stage == LifeStage.Stopped;
 
     public NodeIdentity Identity => Instance.Identity;
@@ -244,8 +247,15 @@ internal sealed partial class HostedMember
         }
     }
 
-    private void TellLife(Life before, Life after) =>
+    private void TellLife(Life before, Life after)
+    {
+        if (after.Stage != before.Stage)
+        {
+            ReadySince = after.Stage == LifeStage.Ready ? Clock.Now : long.MaxValue;
+        }
+
         Array.ForEach(_features, feature => feature.LifeChanged(before, after));
+    }
 
     private void Tell(in SwimEvent<NodeIdentity> occurred)
     {

@@ -154,10 +154,17 @@ internal sealed class AssembledMember
             world.Clock,
             signatures is null ? protocol.Codec : new SigningCodec(signatures)
         );
-        var host = new HostView(codec.IsPlausible, () => world.Clock.Now / TimeSpan.TicksPerMillisecond);
+
+        // The codec is needed before the member exists, and reads no event until then.
+        HostedMember? member = null;
+        var host = new HostView(
+            codec.IsPlausible,
+            Uptime: () => world.Clock.Now / TimeSpan.TicksPerMillisecond,
+            ReadySince: () => (member?.ReadySince ?? long.MaxValue) / TimeSpan.TicksPerMillisecond
+        );
         var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());
         signatures?.Self = () => (instance.Identity, instance.Incarnation);
-        var member = new HostedMember(
+        member = new HostedMember(
             options,
             world.Keys,
             instance,

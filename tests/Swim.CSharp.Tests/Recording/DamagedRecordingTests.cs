@@ -72,13 +72,13 @@ public sealed class DamagedRecordingTests
                     // A checkpoint of that version is shorter.
                     Assert.EndsWith("contents", damage!.Message);
                     break;
-                case RecordingFormat.PreludeSize - 1 when bytes[at] is 4 or 5:
+                case RecordingFormat.PreludeSize - 1 when bytes[at] is 4 or 5 or 6:
                     // Those versions differ only in rules and in changes of state that this recording does not have.
                     Assert.Null(damage);
                     break;
                 case RecordingFormat.PreludeSize - 1:
                     Assert.Equal(
-                        $"tape is a recording of version {6 ^ flipped}; only versions 2 to 6 can be read, so open it with the release that wrote it",
+                        $"tape is a recording of version {7 ^ flipped}; only versions 2 to 7 can be read, so open it with the release that wrote it",
                         damage!.Message
                     );
                     break;

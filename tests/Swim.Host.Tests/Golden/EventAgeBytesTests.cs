@@ -77,7 +77,20 @@ public sealed class EventAgeBytesTests
         );
     }
 
-    private static HostView HostAt(long uptime) => new(_ => true, () => uptime);
+    [Fact]
+    public void R17_11_a_recording_keeps_that_the_member_was_ready_at_the_publication()
+    {
+        var writer = new ByteWriter(capacity: 100);
+        writer.WriteAge(new(arrivedAt: 100, atArrival: 58, AgeCarriage.Omitted, wasReady: true));
+        var reader = new ByteReader(writer.Written);
+
+        var age = reader.ReadAge();
+
+        Assert.Equal("643A06", Convert.ToHexString(writer.Written));
+        Assert.Equal((AgeCarriage.Omitted, true), (age.Carriage, age.WasReady));
+    }
+
+    private static HostView HostAt(long uptime) => new(_ => true, () => uptime, () => long.MaxValue);
 
     private static byte[] Write(SharedItem<NodeIdentity>[] items, long uptime)
     {

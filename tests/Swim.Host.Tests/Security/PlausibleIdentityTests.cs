@@ -16,7 +16,10 @@ public sealed class PlausibleIdentityTests
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         var plausible = new PlausibleIdentityCodec(clock, NodeIdentityCodec.Instance);
-        var codec = new PacketCodec<NodeIdentity>(plausible, new(plausible.IsPlausible, () => 0));
+        var codec = new PacketCodec<NodeIdentity>(
+            plausible,
+            new(plausible.IsPlausible, () => 0, () => long.MaxValue)
+        );
         var highest = PlausibleIdentityCodec.HighestAt(clock);
         var ids = Enumerable.Range(0, 6).Select(at => At(1, at == place ? highest + 1 : highest)).ToArray();
         MemberRecord<NodeIdentity>[] records = [new(ids[3], 0, MemberStatus.Suspect, new(ids[4]))];

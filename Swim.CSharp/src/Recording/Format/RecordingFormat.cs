@@ -9,7 +9,7 @@ namespace Swim.Recording.Format;
 internal static class RecordingFormat
 {
     /// <summary>The version of the format that is written.</summary>
-    public const byte Version = 6;
+    public const byte Version = 7;
 
     /// <summary>The oldest version that can be read: that of members without R14.7 to R14.11.</summary>
     public const byte VersionBeforeRollCall = 2;

@@ -8,6 +8,9 @@ internal static class SharedItemBytes
     // The first byte of an item has this bit if an age follows it.
     private const byte HasAge = 0x80;
 
+    // Set in the last byte of an age if the member was ready at the publication.
+    private const byte WasReady = 4;
+
     /// <summary>Writes an item, its content as it is or as zeros.</summary>
     public static void WriteItem<TIdentity>(
         this ByteWriter writer,
@@ -75,12 +78,18 @@ internal static class SharedItemBytes
     {
         writer.Varint((ulong)age.ArrivedAt);
         writer.Varint((ulong)age.AtArrival);
-        writer.Byte((byte)age.Carriage);
+        writer.Byte((byte)((byte)age.Carriage | (age.WasReady ? WasReady : 0)));
     }
 
     public static EventAge ReadAge(this ref ByteReader reader)
     {
-        var age = new EventAge(reader.Int64(), reader.Number(), (AgeCarriage)reader.Byte());
+        var (arrivedAt, atArrival, flags) = (reader.Int64(), reader.Number(), reader.Byte());
+        var age = new EventAge(
+            arrivedAt,
+            atArrival,
+            (AgeCarriage)(flags & ~WasReady),
+            (flags & WasReady) != 0
+        );
 
         if (age.Carriage > (AgeCarriage.Optional | AgeCarriage.Omitted))
         {

@@ -42,6 +42,11 @@ public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSee
     public void R17_8_a_search_waits_for_a_member_that_still_answers_earlier_requests() =>
         Assert.Null(Disturbed.Try(Disturbed.ScenarioOf(-2130691844).With([1, 2, 3, 4])).Failure);
 
+    /// <summary>A member loses its only peer while it is cut off during a deployment, and then meets that peer's successor as a newcomer would.</summary>
+    [Fact, Trait("Tier", "Slow")]
+    public void R17_11_a_member_that_was_ready_gets_the_events_that_it_missed_while_it_was_alone() =>
+        Assert.Null(Overlapping.Try(Overlapping.ScenarioOf(156500084).With([4, 5, 7])).Failure);
+
     [Fact, Trait("Tier", "Long")]
     public void R17_8_overlapping_faults_lose_only_what_crashed_members_had_or_the_log_names() =>
         Overlapping.Play(1, 30);
