@@ -50,6 +50,10 @@ test("a violated invariant is read with the length of its trace", () => {
   assert.deepStrictEqual([initial.property, initial.trace], ["Commutative", 1]);
 });
 
+test("an invariant that is false whatever the state counts as violated", () => {
+  assert.strictEqual(readOutput(ran(151, "Error: The invariant of IsEmpty is equal to FALSE"), live).property, "IsEmpty");
+});
+
 test("a step of a counterexample that has only the name of the next-state relation is reported", () => {
   const lines = ["Error: Invariant NoStormLasts is violated.", ...trace, "State 3: <NextProbe line 9, col 5 to line 9, col 20>"];
   assert.deepStrictEqual(readOutput(ran(12, ...lines), live).unnamed, ["LiveNext"]);

@@ -28,7 +28,7 @@ async function findJar() {
   const given = process.env.TLA2TOOLS_JAR;
   if (given) {
     if (!fs.existsSync(given)) throw new CannotRun(`TLA2TOOLS_JAR names no file: ${given}`);
-    return given;
+    return path.resolve(given);
   }
   if (fs.existsSync(CACHED_JAR)) {
     if (sha256(fs.readFileSync(CACHED_JAR)) === JAR_SHA256) return CACHED_JAR;

@@ -49,6 +49,7 @@ function chooseGenerated({ subjects, modules, names, sample, seed }) {
       .map((mistake) => ({ ...mistake, subject }));
   });
   if (sample === null) return chosen;
+  if (sample > chosen.length) console.error(`Only ${chosen.length} mistakes are chosen; --module NAME chooses all of a module.`);
 
   const used = seed ?? randomInt(1, 2 ** 31);
   if (seed === null) console.error(`To draw this sample again, add --seed ${used}`);
@@ -60,7 +61,7 @@ function chooseGenerated({ subjects, modules, names, sample, seed }) {
 const about = ({ name, subject, line, place, by }) => ({ name, subject: subject.name, line, place, by });
 
 /** @type {(mistake: About) => string} */
-const changeOf = ({ line, place, by }) => `line ${line}, ${by} in: ${place}`;
+const changeOf = ({ line, place, by }) => `line ${line}: ${place}   (replaced by ${by})`;
 
 /**
  * @param {Chosen[]} chosen

@@ -6,9 +6,10 @@ const assert = require("node:assert");
 const { spawnSync } = require("node:child_process");
 const path = require("node:path");
 const { test } = require("node:test");
+const { CannotRun } = require("./cannot-run.cjs");
 const { verdictOf } = require("./judge.cjs");
 const { mistakesOf, shuffled } = require("./mistakes.cjs");
-const { includes, readSubjects, readSurvivors } = require("./subjects.cjs");
+const { includes, parseSubjects, readSubjects, readSurvivors } = require("./subjects.cjs");
 
 const changesIn = (body) => mistakesOf("M", `A(x) == ${body}\n`, ["A"]).map((each) => each.apply().slice(8, -1));
 const mutants = (...args) => spawnSync(process.execPath, [path.join(__dirname, "..", "mutants"), ...args], { encoding: "utf8" });
@@ -63,6 +64,13 @@ test("survivors.txt describes the present modules, and each mistake has a model"
       assert.ok(models.some((model) => includes(model.module, module)), module); // prettier-ignore
     }
   }
+});
+
+test("a damaged list of subjects is refused", () => {
+  const whole = { sample: 30, operators: { M: ["A"] }, models: ["MC"] };
+  const damaged = [{ ...whole, sample: "x" }, { ...whole, models: undefined }, { ...whole, operators: {} }, null];
+  assert.strictEqual(parseSubjects(JSON.stringify({ one: whole })).length, 1);
+  for (const text of ["{", ...damaged.map((one) => JSON.stringify({ one }))]) assert.throws(() => parseSubjects(text), CannotRun);
 });
 
 test("a wrong choice of mistakes is refused with what to write", () => {

@@ -25,8 +25,38 @@ const { moduleFiles } = require("./modules.cjs");
 const SAMPLE_SEED = 1;
 const SURVIVOR = /^(\S+:\d+) (equivalent|unreached|uncaught)\n {4}in (.+)\n {4}by (.+)\n {4}because (.+)$/;
 
-/** @type {(file: string) => string} */
-const read = (file) => fs.readFileSync(path.resolve(__dirname, "..", file), "utf8").replaceAll("\r", "");
+/**
+ * @param {string} file relative to the folder tla
+ * @returns {string} its text, without blanks at the ends of lines
+ */
+function read(file) {
+  const whole = path.resolve(__dirname, "..", file);
+  if (!fs.existsSync(whole)) throw new CannotRun(`there is no file ${whole}`);
+  return fs.readFileSync(whole, "utf8").replace(/^\uFEFF|[ \t\r]+$/gm, "");
+}
+
+/** @type {(value: unknown) => boolean} */
+const areNames = (value) => Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === "string");
+
+/**
+ * @param {string} text that of subjects.json
+ * @returns {[string, { sample?: number, operators: Record<string, string[]>, models: string[] }][]}
+ */
+function parseSubjects(text) {
+  let subjects;
+  try {
+    subjects = Object.entries(JSON.parse(text));
+  } catch (error) {
+    throw new CannotRun(`subjects.json is no JSON object: ${/** @type {Error} */ (error).message}`);
+  }
+  for (const [name, subject] of subjects) {
+    const ranges = Object.values(subject?.operators ?? {});
+    const hasSize = subject?.sample === undefined || (Number.isInteger(subject.sample) && subject.sample > 0);
+    if (hasSize && ranges.length > 0 && ranges.every(areNames) && areNames(subject.models)) continue;
+    throw new CannotRun(`subjects.json: write ${name} as { "sample": 30, "operators": { "Module": ["First .. Last"] }, "models": ["MCName"] }`);
+  }
+  return subjects;
+}
 
 /**
  * @param {string} module
@@ -54,10 +84,8 @@ function includes(module, other) {
 function readSubjects() {
   /** @type {Model[]} */
   const known = readCheckedModels();
-  /** @type {Record<string, { sample?: number, operators: Record<string, string[]>, models: string[] }>} */
-  const subjects = JSON.parse(read("subjects.json"));
 
-  return Object.entries(subjects).map(([name, { sample, operators, models }]) => {
+  return parseSubjects(read("subjects.json")).map(([name, { sample, operators, models }]) => {
     const mistakes = Object.entries(operators).flatMap(([module, ranges]) => mistakesOf(module, textOf(module), ranges));
     const drawn = new Set(shuffled(mistakes, SAMPLE_SEED).slice(0, sample));
     return {
@@ -85,7 +113,7 @@ function readSurvivors(subjects) {
   return new Map(
     blocks.map((block) => {
       const found = SURVIVOR.exec(block);
-      if (!found) throw new CannotRun(`survivors.txt: write this entry as the head of the file says:\n${block}`);
+      if (!found) throw new CannotRun(`survivors.txt: write "NAME KIND" and three indented lines "in …", "by …" and "because …", in place of:\n${block}`);
       const [, name, kind, place, by, reason] = found;
       if (mistakes.get(name)?.place !== place || mistakes.get(name)?.by !== by) {
         throw new CannotRun(`survivors.txt: the operator of ${name} has changed; remove its entries, and try its mistakes again`);
@@ -95,4 +123,4 @@ function readSurvivors(subjects) {
   );
 }
 
-module.exports = { includes, readSubjects, readSurvivors };
+module.exports = { includes, parseSubjects, readSubjects, readSurvivors };

@@ -22,6 +22,8 @@ const statesIn = (text) =>
 function violatedIn(text) {
   const invariant = /(?:Invariant|[Pp]roperty) (\w+) is violated/.exec(text);
   if (invariant) return [invariant[1]];
+  const constant = /The invariant of (\w+) is equal to FALSE/.exec(text);
+  if (constant) return [constant[1]];
   const temporal = /Temporal propert(?:y|ies) (.*?)(?:was|were) violated/.exec(text);
   return temporal ? (temporal[1].match(/\w+/g) ?? []).filter((word) => word !== "and") : null;
 }

@@ -137,8 +137,9 @@ Expiring(n) == IF n \in run /\ st[n].conn = "active" THEN ripe[n] \cap st[n].sus
 
 (* R7.5 *)
 SuspicionExpires(n) ==
-    /\ IsQuiet /\ due = {} /\ \E t \in Expiring(n) : Timeout(n, t)
-    /\ UNCHANGED <<clock, setting, isFed>>
+    /\ IsQuiet /\ due = {}
+    /\ \E t \in Expiring(n) : Timeout(n, t) /\ ripe' = [ripe EXCEPT ![n] = @ \ {t}]
+    /\ UNCHANGED <<probe, due, calm, faults, setting, isFed>>
 
 RoundEnds ==
     /\ IsQuiet /\ due = {} /\ \A n \in Node : Expiring(n) = {}
@@ -147,7 +148,8 @@ RoundEnds ==
     /\ UNCHANGED <<vars, probe, faults, setting, isFed>>
 
 -----------------------------------------------------------------------------
-(* The faults, which may come at any moment.                               *)
+(* The faults.  A wrong suspicion or Down stands for a whole probe, so it  *)
+(* comes between probes.  The other faults may come at any moment.         *)
 
 IsFault ==
     /\ faults < Faults /\ Blocked = {}
@@ -163,10 +165,21 @@ PacketIsLost == IsFault /\ LosePacket
 (* that lasts until the suspicion has expired.                             *)
 MemberIsWronglySuspected(n, m) == IsFault /\ IsQuiet /\ FalseSuspicion(n, m)
 
+Declared(n, m) == Expire(Suspect(st[n], m).state, [a |-> m, g |-> st[n].mem[m].g, i |-> st[n].mem[m].i])
+MayAccuse(n, m) == n \in run /\ st[n].conn = "active" /\ st[n].mem[m].st = "alive"
+
 MemberIsWronglyDeclaredDown(n, m) ==
-    /\ IsFault /\ IsQuiet /\ Has("suspect") /\ n \in run /\ st[n].conn = "active" /\ st[n].mem[m].st = "alive"
-    /\ Step(n, "own", Expire(Suspect(st[n], m).state, [a |-> m, g |-> st[n].mem[m].g, i |-> st[n].mem[m].i]), net)
+    /\ IsFault /\ IsQuiet /\ Has("suspect") /\ MayAccuse(n, m)
+    /\ Step(n, "own", Declared(n, m), net)
     /\ Burn("suspect")
+
+(* Two members have been cut off from each other for that long, so neither *)
+(* has got the other's TurnUndead.                                         *)
+MembersDeclareEachOtherDown(n, m) ==
+    /\ IsFault /\ IsQuiet /\ Has("suspect") /\ n < m /\ MayAccuse(n, m) /\ MayAccuse(m, n)
+    /\ st' = [st EXCEPT ![n] = Declared(n, m).state, ![m] = Declared(m, n).state]
+    /\ Burn("suspect")
+    /\ UNCHANGED <<run, net, gen, dead, flaw>>
 
 Work ==
     \/ PacketArrives \/ PacketsAreBlocked \/ AskHelpers \/ ProbeFails \/ ProbeIsDropped \/ RoundEnds
@@ -175,12 +188,15 @@ Work ==
 ClusterNext ==
     \/ Work \/ PacketIsLost
     \/ \E n \in Node : \/ MemberCrashes(n) \/ MemberLeaves(n) \/ IdentityChanges(n)
-                       \/ \E m \in Node : MemberIsWronglySuspected(n, m) \/ MemberIsWronglyDeclaredDown(n, m)
+                       \/ \E m \in Node : \/ MemberIsWronglySuspected(n, m) \/ MemberIsWronglyDeclaredDown(n, m)
+                                          \/ MembersDeclareEachOtherDown(n, m)
 
 Cluster == InitCluster /\ [][ClusterNext]_everything
 
-(* Some step is always taken.  No single action needs fairness, because    *)
-(* the rounds give each its turn.                                          *)
+(* Some step is always taken.  That excludes no behaviour of the members,  *)
+(* because each step uses up a packet, a timer or a turn, whatever they    *)
+(* do, and a round ends when none is left.  No single action needs         *)
+(* fairness, because the rounds give each its turn.                        *)
 FairCluster == Cluster /\ []<><<TRUE>>_everything
 
 -----------------------------------------------------------------------------
