@@ -7,7 +7,7 @@ open System
 type internal AgeCarriage =
     /// The packet has the age, and an event that fits into a datagram only without it is gossiped as a notice.
     | Required = 0uy
-    /// Gossip leaves the age out if it lacks room. Only the recordings of earlier releases have this value.
+    /// Gossip leaves the age out if it lacks room, because this member may have no stream for the content of a notice.
     | Optional = 1uy
     /// This packet has no age, like each packet of an earlier release.
     | Omitted = 2uy

@@ -44,9 +44,6 @@ internal sealed class PeerPath(NodeIdentity peer)
     /// <summary>When the peer's machine last refused a connection.</summary>
     public long RefusedAt { get; private set; } = -1;
 
-    /// <summary>When a dial last failed, by a refusal or without an answer.</summary>
-    public long FailedAt { get; private set; } = -1;
-
     public LongPackets LongPackets { get; private set; }
 
     /// <summary>The earliest time of another trial of long packets.</summary>
@@ -95,12 +92,11 @@ internal sealed class PeerPath(NodeIdentity peer)
         Dials.Clear();
     }
 
-    public void OnRefusal(long now) => RefusedAt = FailedAt = now;
+    public void OnRefusal(long now) => RefusedAt = now;
 
     public void OnFailedDial(long now, bool isRefusal)
     {
         Dials.Add(now);
-        FailedAt = now;
         WasIgnored = !isRefusal;
     }
 

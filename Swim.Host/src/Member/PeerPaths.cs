@@ -118,12 +118,16 @@ internal sealed class PeerPaths : Feature
 
         // The address of an Announce may have no member, so that failure is recorded only if a port check is waiting for it.
         var path = failure.Purpose == StreamPurpose.Announce ? _table.Find(other) : _table.FindOrAdd(other);
-        _ports.OnConnectionFailed();
 
         if (failure.IsRefusal)
         {
             path?.OnRefusal(Now);
+            _ports.OnConnectionRefused();
             _member.Notice(new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, other));
+        }
+        else
+        {
+            _ports.OnConnectionIgnored();
         }
 
         if (

@@ -24,6 +24,9 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
     private readonly List<ClosedPort> _closed = [];
 
+    // Whether any connection of this member has failed without a refusal.
+    private bool _wasConnectionIgnored;
+
     private long Now => member.Clock.Now;
 
     /// <summary>
@@ -58,8 +61,8 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     /// <summary>
     /// Checks the port of a member whose probe has failed, and calls back only if no process runs there. The port of a paused member looks closed too if the
     /// port forwards only TCP, or if a firewall passes only the datagrams of known flows. So where streams pass, the member's machine must also have refused
-    /// the probe's stream (R16.5), because a machine still accepts connections for a paused process. A member whose streams have never worked may get no
-    /// refusal, so any failure of that stream is enough there.
+    /// the probe's stream (R16.5), because a machine still accepts connections for a paused process. A member whose connections get no answer at all
+    /// cannot wait for a refusal. One whose connections were only refused can, and its streams may work by now, as behind a late sidecar.
     /// </summary>
     public void CheckCrashed(NodeIdentity other, long probedAt, Action crashed)
     {
@@ -70,21 +73,17 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
         void Judge(PortVerdict verdict)
         {
-            if (verdict == PortVerdict.Closed && !member.CanDoWithoutDatagrams)
+            if (
+                verdict == PortVerdict.Closed
+                && (!member.CanDoWithoutDatagrams || (member.Metadata.LacksStreams && _wasConnectionIgnored))
+            )
             {
                 crashed();
             }
             else if (verdict == PortVerdict.Closed)
             {
                 var until = member.Clock.After(RefusalTimeout);
-                var port = new ClosedPort(
-                    table.FindOrAdd(other),
-                    probedAt,
-                    until,
-                    NeedsRefusal: true,
-                    crashed
-                );
-                Await(port with { CountsTimeoutAsRefusal = member.Metadata.LacksStreams });
+                Await(new ClosedPort(table.FindOrAdd(other), probedAt, until, NeedsRefusal: true, crashed));
             }
         }
     }
@@ -111,16 +110,17 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
             (areClosed, _) => judged(areClosed)
         );
 
-    /// <summary>Schedules another look at the closed ports that await confirmation, because a connection has failed.</summary>
-    public void OnConnectionFailed() => DueAt = _closed.Count > 0 ? 0 : DueAt;
+    /// <summary>Schedules another look at the closed ports that await confirmation, because a connection was refused.</summary>
+    public void OnConnectionRefused() => DueAt = _closed.Count > 0 ? 0 : DueAt;
+
+    public void OnConnectionIgnored() => _wasConnectionIgnored = true;
 
     public override void Tick()
     {
         foreach (var port in _closed.ToList())
         {
             var path = port.Path;
-            var refusedAt = port.CountsTimeoutAsRefusal ? path.FailedAt : path.RefusedAt;
-            var isRefused = refusedAt >= port.Since && refusedAt >= path.FrameHeardAt;
+            var isRefused = path.RefusedAt >= port.Since && path.RefusedAt >= path.FrameHeardAt;
 
             if (!isRefused && Now < port.Until)
             {
@@ -171,9 +171,5 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     }
 
     /// <summary>A closed UDP port that awaits confirmation by a refused or silent stream.</summary>
-    private sealed record ClosedPort(PeerPath Path, long Since, long Until, bool NeedsRefusal, Action Ended)
-    {
-        /// <summary>Whether a connection that gets no answer counts as refused.</summary>
-        public bool CountsTimeoutAsRefusal { get; init; }
-    }
+    private sealed record ClosedPort(PeerPath Path, long Since, long Until, bool NeedsRefusal, Action Ended);
 }

@@ -160,7 +160,8 @@ internal sealed class AssembledMember
         var host = new HostView(
             codec.IsPlausible,
             Uptime: () => world.Clock.Now / TimeSpan.TicksPerMillisecond,
-            ReadySince: () => (member?.ReadySince ?? long.MaxValue) / TimeSpan.TicksPerMillisecond
+            LacksStreams: () => member!.Metadata.LacksStreams,
+            ReadySince: () => member!.ReadySince / TimeSpan.TicksPerMillisecond
         );
         var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());
         signatures?.Self = () => (instance.Identity, instance.Incarnation);

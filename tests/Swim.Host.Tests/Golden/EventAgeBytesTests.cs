@@ -90,7 +90,8 @@ public sealed class EventAgeBytesTests
         Assert.Equal((AgeCarriage.Omitted, true), (age.Carriage, age.WasReady));
     }
 
-    private static HostView HostAt(long uptime) => new(_ => true, () => uptime, () => long.MaxValue);
+    private static HostView HostAt(long uptime) =>
+        new(_ => true, () => uptime, () => false, () => long.MaxValue);
 
     private static byte[] Write(SharedItem<NodeIdentity>[] items, long uptime)
     {

@@ -14,8 +14,8 @@ internal sealed class AgelessCopies(HostedMember member, Action<NodeIdentity, Sh
 {
     private const int MaxWaiting = 4096;
 
-    // A fetch over a new stream takes less than this time.
-    private static readonly TimeSpan FetchTime = TimeSpan.FromMilliseconds(250);
+    // The delay between the notice and the copy. A fetch over a new stream takes less time.
+    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(250);
 
     // Older events get no copy. So the receiver of a copy passes the event on with an age that is too low by at most this time.
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);
@@ -24,9 +24,6 @@ internal sealed class AgelessCopies(HostedMember member, Action<NodeIdentity, Sh
 
     // The members that have come up lately, including all that came up within MaxAge.
     private readonly Queue<(long At, NodeIdentity Member)> _newcomers = [];
-
-    // The delay between the notice and the copy. No peer can fetch the event from a member that lacks streams.
-    private TimeSpan Delay => member.Metadata.LacksStreams ? TimeSpan.Zero : FetchTime;
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {

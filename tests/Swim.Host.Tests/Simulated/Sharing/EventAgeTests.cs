@@ -43,27 +43,24 @@ public sealed class EventAgeTests
         Assert.Empty(late.Process.Published);
     }
 
-    /// <summary>A member without peers keeps the event in its queue of gossip, where the event grows old.</summary>
+    /// <summary>Without streams, only gossip without the age can bring an event that fills a datagram.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void R17_11_a_member_without_streams_gossips_no_old_event_without_its_age(bool areOff)
+    public void R17_11_a_member_without_streams_passes_on_what_it_published_while_cut_off(bool areOff)
     {
         _cluster.Network.HasStreams = false;
-        var options = Defaults with { Streams = !areOff };
-        var all = _cluster.Form(2, options);
-        var (leaver, publisher) = (all[0], all[1]);
+        var all = _cluster.Form(3, Defaults with { Streams = !areOff });
+        var publisher = all[2];
         _cluster.Within(10, () => publisher.Member.Metadata.LacksStreams);
-        leaver.Process.DisposeNode();
-        _cluster.Within(10, () => !leaver.IsRunning);
-        publisher.Do(() => publisher.Member.Writes.Publish("restart", new byte[1100]));
-        _cluster.Run(40);
+        _cluster.Split(publisher);
+        _cluster.Within(60, () => publisher.Member.Snapshot.Members.Count == 0);
+        publisher.Do(() => publisher.Member.Writes.Publish("deploy", new byte[1100]));
+        _cluster.Run(1);
 
-        var late = _cluster.Start(options, publisher);
-        _cluster.Run(30);
+        _cluster.Network.Heal();
 
-        Assert.True(_cluster.IsWhole);
-        Assert.Empty(late.Process.Published);
+        _cluster.Within(30, () => all.All(one => one.Process.Published.Count == 1));
     }
 
     [Theory]

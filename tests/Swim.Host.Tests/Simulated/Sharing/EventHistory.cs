@@ -12,6 +12,7 @@ internal sealed class EventHistory(FaultRun run)
     // R17.11: an event of this length fits into a datagram only without its age, and such a copy is sent for this long.
     private const int AgelessBytes = 1100;
     private const double AgelessSeconds = 3;
+    private const double FreshSeconds = 60;
 
     // The manual promises the missed events to a member that was cut off for less than this time.
     private const double LongCutSeconds = 30;
@@ -43,6 +44,7 @@ internal sealed class EventHistory(FaultRun run)
             if (item.Kind == SharedItemKind.Event && _events.TryGetValue(item.Key, out var published))
             {
                 published.Holders.TryAdd(process, (process.Identity, Now));
+                NoteAgelessGossip(process, published);
                 CheckAge(process, published);
             }
         };
@@ -58,6 +60,7 @@ internal sealed class EventHistory(FaultRun run)
         {
             Holders = { [publisher] = (publisher.Identity, Now) },
         };
+        NoteAgelessGossip(publisher, _events[name]);
     }
 
     public void CheckAll()
@@ -65,6 +68,15 @@ internal sealed class EventHistory(FaultRun run)
         foreach (var published in _events.Values)
         {
             CheckReaders(published);
+        }
+    }
+
+    /// <summary>R17.11: a member that has no stream when it gets such an event gossips it without its age, for as long as it is fresh there.</summary>
+    private void NoteAgelessGossip(VirtualProcess holder, Publication published)
+    {
+        if (published.Length == AgelessBytes && holder.Member.Metadata.LacksStreams)
+        {
+            published.CountsAsNewUntil = Now + FreshSeconds;
         }
     }
 
@@ -79,7 +91,9 @@ internal sealed class EventHistory(FaultRun run)
 
         if (
             reader.StartedAt
-            > published.At + (published.Length == AgelessBytes ? AgelessSeconds : TransitSeconds) + delay
+            > published.CountsAsNewUntil
+                + (published.Length == AgelessBytes ? AgelessSeconds : TransitSeconds)
+                + delay
         )
         {
             var failure = $"Old event: {reader} has got {published}";
@@ -199,6 +213,9 @@ internal sealed class EventHistory(FaultRun run)
     {
         /// <summary>The members that have received the event, with their identities and the time of receipt.</summary>
         public Dictionary<VirtualProcess, (NodeIdentity Identity, double Since)> Holders { get; } = [];
+
+        /// <summary>The last time at which a member may take the event for one that has just been published.</summary>
+        public double CountsAsNewUntil { get; set; } = At;
 
         public override string ToString() =>
             $"'{Name}' of {Length} bytes, which {Publisher} published at {At:0.000} s";

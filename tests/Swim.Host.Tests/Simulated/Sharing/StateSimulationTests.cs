@@ -42,6 +42,11 @@ public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSee
     public void R17_8_a_search_waits_for_a_member_that_still_answers_earlier_requests() =>
         Assert.Null(Disturbed.Try(Disturbed.ScenarioOf(-2130691844).With([1, 2, 3, 4])).Failure);
 
+    /// <summary>A member whose sidecar starts late gets an event that fills a datagram, and gossips it without its age to a later newcomer.</summary>
+    [Fact, Trait("Tier", "Slow")]
+    public void R17_11_an_event_may_be_a_minute_old_if_a_member_got_it_without_streams() =>
+        Assert.Null(Disturbed.Try(Disturbed.ScenarioOf(559748482).With([3, 4, 5])).Failure);
+
     /// <summary>A member loses its only peer while it is cut off during a deployment, and then meets that peer's successor as a newcomer would.</summary>
     [Fact, Trait("Tier", "Slow")]
     public void R17_11_a_member_that_was_ready_gets_the_events_that_it_missed_while_it_was_alone() =>
