@@ -48,11 +48,15 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
     public double HindersUntil(VirtualProcess one, VirtualProcess other) =>
         (Harm & (Harm.BrokenTcp | Harm.NoDatagrams)) != 0
         && (Harm & (Harm.Outage | Harm.LongPacketsLost)) == 0
-            ? Math.Min(
-                RecoveredAt,
-                Math.Max(From, Math.Max(one.StartedAt, other.StartedAt)) + FallbackSeconds
-            )
+            ? Math.Min(RecoveredAt, Math.Max(BlockedAt(one, other), BlockedAt(other, one)) + FallbackSeconds)
             : RecoveredAt;
+
+    /// <summary>
+    /// Returns when the fault began to block a process. One without descriptors keeps its open connections, so it needs the fallback only when
+    /// one of them closes, as at the end of a key rotation.
+    /// </summary>
+    private double BlockedAt(VirtualProcess process, VirtualProcess peer) =>
+        Math.Max(Math.Max(From, process.StartedAt), process.LostConnectionAt.GetValueOrDefault(peer));
 
     /// <summary>Chooses a victim. Half of the time that is an instance with a special role, such as the holder of a lease.</summary>
     public VirtualProcess Hit()

@@ -130,6 +130,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     /// <summary>While true, the process has no free file descriptor, so it can open no socket and no file.</summary>
     public bool LacksDescriptors { get; set; }
 
+    /// <summary>When this process has last lost a connection to another one while it had no descriptor for a new connection.</summary>
+    public Dictionary<VirtualProcess, double> LostConnectionAt { get; } = [];
+
     public double StartedAt => TimeSpan.FromTicks(_startedAt).TotalSeconds;
 
     /// <summary>When its host began to stop; null if it has not.</summary>

@@ -18,4 +18,12 @@ public sealed class AllFeaturesSimulationTests() : SimulationTests(Simulator, Fi
     [Fact]
     [Trait("Tier", "Slow")]
     public void All_features_keep_their_promises_together_under_faults() => Simulator.Play(1, 1);
+
+    /// <summary>A key rotation closes the connections of an instance that has long had no free descriptor, so a request for permits is late.</summary>
+    [Fact, Trait("Tier", "Long")]
+    public void An_instance_without_descriptors_is_hindered_when_its_connection_closes()
+    {
+        var simulator = Simulator.Of(RunKind.KeptPremises, FixedSeeds.AllFeatures);
+        Assert.Null(simulator.Try(simulator.ScenarioOf(162163703).With([1, 3, 4, 5, 6, 7])).Failure);
+    }
 }
