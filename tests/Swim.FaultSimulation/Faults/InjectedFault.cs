@@ -52,11 +52,14 @@ internal sealed class InjectedFault(FaultRun run, Fault fault)
             : RecoveredAt;
 
     /// <summary>
-    /// Returns when the fault began to block a process. One without descriptors keeps its open connections, so it needs the fallback only when
-    /// one of them closes, as at the end of a key rotation.
+    /// Returns when the fault began to block a process. The fallback from TCP begins only when the process needs a new connection. That can be much later,
+    /// if it has had nothing to send to that peer, or if it lacks only descriptors and has kept its open connection.
     /// </summary>
     private double BlockedAt(VirtualProcess process, VirtualProcess peer) =>
-        Math.Max(Math.Max(From, process.StartedAt), process.LostConnectionAt.GetValueOrDefault(peer));
+        Math.Max(
+            Math.Max(From, process.StartedAt),
+            Harm.HasFlag(Harm.BrokenTcp) ? process.NeededConnectionAt.GetValueOrDefault(peer.Identity) : 0
+        );
 
     /// <summary>Chooses a victim. Half of the time that is an instance with a special role, such as the holder of a lease.</summary>
     public VirtualProcess Hit()

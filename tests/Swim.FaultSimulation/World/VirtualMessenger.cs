@@ -55,6 +55,15 @@ internal sealed class VirtualMessenger(VirtualCluster cluster, VirtualMachine ma
         var socket = new VirtualSocket(cluster, this) { Connection = connection };
         Sockets.Add(socket);
         Dials++;
+
+        if (
+            connection.Channel is { Dials: { HasFailed: false, HasUsedDatagrams: false } } channel
+            && channel.Connection == connection
+        )
+        {
+            Process.NeededConnectionAt[to] = cluster.Seconds;
+        }
+
         cluster.After(0, () => socket.Connect(to));
         return socket;
     }

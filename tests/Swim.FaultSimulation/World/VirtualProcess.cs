@@ -130,8 +130,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     /// <summary>While true, the process has no free file descriptor, so it can open no socket and no file.</summary>
     public bool LacksDescriptors { get; set; }
 
-    /// <summary>When this process has last lost a connection to another one while it had no descriptor for a new connection.</summary>
-    public Dictionary<VirtualProcess, double> LostConnectionAt { get; } = [];
+    /// <summary>When this process has last needed a new connection to another member. Repeated dials and trials do not count.</summary>
+    public Dictionary<NodeIdentity, double> NeededConnectionAt { get; } = [];
 
     public double StartedAt => TimeSpan.FromTicks(_startedAt).TotalSeconds;
 

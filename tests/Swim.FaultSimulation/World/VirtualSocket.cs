@@ -30,9 +30,6 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
     private bool _endsByReset;
     private double _closedAt;
 
-    // The process at the other end, once the connection is established. A reset does not clear it.
-    private VirtualProcess? _peer;
-
     public ChannelConnection? Connection { get; set; }
     public VirtualSocket? Other { get; private set; }
     public bool IsClosed { get; private set; }
@@ -69,8 +66,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         }
         else
         {
-            Other = new VirtualSocket(cluster, machine.Messages) { Other = this, _peer = owner.Process };
-            _peer = machine.Process;
+            Other = new VirtualSocket(cluster, machine.Messages) { Other = this };
             machine.Messages.Sockets.Add(Other);
             cluster.At(
                 cluster.Ticks + delay,
@@ -89,11 +85,6 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             _closedAt = cluster.Seconds;
             owner.Sockets.Remove(this);
             Carry([]);
-
-            if (_peer is not null && owner.Process.LacksDescriptors)
-            {
-                owner.Process.LostConnectionAt[_peer] = cluster.Seconds;
-            }
         }
     }
 

@@ -23,4 +23,13 @@ public sealed class LimitSimulationTests() : SimulationTests(Simulator, FixedSee
     [Trait("Tier", "Slow")]
     public void R27_4_An_owner_that_stops_as_TCP_is_dropped_costs_at_most_one_further_limit() =>
         Assert.Null(Simulator.Try(Scenario.Of(739962051).With([1, 2, 3])).Failure);
+
+    /// <summary>An instance first needs an owner 16 seconds after TCP was dropped, and uses its local quota until it has fallen back on datagrams.</summary>
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R27_4_The_fallback_from_TCP_begins_when_an_owner_is_needed()
+    {
+        var simulator = Simulator.Of(RunKind.SingleFault, FixedSeeds.Limits);
+        Assert.Null(simulator.Try(simulator.ScenarioOf(564434772)).Failure);
+    }
 }
