@@ -103,7 +103,8 @@ function operatorsOf(text) {
   const operators = new Map();
   /** @type {Token[]} */
   let body = [];
-  for (const token of tokensOf(text).filter((/** @type {Token} */ each) => each.solid)) {
+  const tokens = /** @type {Token[]} */ (tokensOf(text));
+  for (const token of tokens.filter((each) => each.solid)) {
     // Whatever begins a line ends the operator before it, also a line of dashes.
     if (token.column === 0) body = [];
     if (token.column === 0 && parametersOf(token)) operators.set(token.text, body);
