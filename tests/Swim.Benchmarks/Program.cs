@@ -28,8 +28,8 @@ const string Usage = """
     peers [--systems NAME,...] [--members N] [--loss PERCENT] [--json]
                                                       membership beside memberlist, Serf, Akka.Cluster and Orleans, in twenty
                                                       minutes; it needs Linux, and names the packages that are missing
-    footprint [--app DIR] [--starts N] [--json]       threads, memory, idle processor time and first request of a web
-                                                      application alone, with Redis, with membership and with all features.
+    footprint [--app DIR] [--starts N] [--json]       what a web application costs in its first minute and when idle: alone,
+                                                      with Redis, with Redis and Hangfire, with membership and with all features.
                                                       With --starts, the cost of its start, down to a quarter of a core. DIR
                                                       has another build of tests/Swim.Footprint, such as a precompiled one
     scale-out [--instances N] [--json]                three instances with a job, or with keyed workers, grow to 18 and to 31

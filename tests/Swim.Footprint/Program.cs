@@ -1,4 +1,3 @@
-using System.Runtime;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -17,9 +16,12 @@ Action<IServiceCollection> addVariant = builder.Configuration["Variant"] switch
 {
     "none" => Variants.AddNone,
     "redis" => services => RedisVariant.Add(services, builder.Configuration["Redis"]!),
+    "hangfire" => services => HangfireVariant.Add(services, builder.Configuration["Redis"]!),
     "membership" => Variants.AddMembership,
     "all" => Variants.AddAll,
-    _ => throw new ArgumentException("Start this program with --Variant=none, redis, membership or all."),
+    _ => throw new ArgumentException(
+        "Start this program with --Variant=none, redis, hangfire, membership or all."
+    ),
 };
 addVariant(builder.Services);
 
@@ -42,15 +44,13 @@ while (Console.ReadLine() is { } question)
         {
             await Task.Delay(50);
         }
+    }
 
-        Console.WriteLine(
-            $"{(long)Environment.CpuUsage.TotalTime.TotalMilliseconds} {JitInfo.GetCompiledMethodCount()}"
-        );
-    }
-    else
-    {
-        Console.WriteLine($"{warnings.Count} {Variants.CountRefutations(app.Services)}");
-    }
+    Console.WriteLine(
+        question == "troubles"
+            ? $"{warnings.Count} {Variants.CountRefutations(app.Services)}"
+            : OwnUsage.Describe()
+    );
 }
 
 await app.StopAsync();

@@ -8,7 +8,8 @@ namespace Swim.Footprint;
 /// <summary>Puts Redis behind the cache, Data Protection, the hub and the rate limiter. All share one connection.</summary>
 internal static class RedisVariant
 {
-    public static void Add(IServiceCollection services, string address)
+    /// <summary>Returns the connection.</summary>
+    public static IConnectionMultiplexer Add(IServiceCollection services, string address)
     {
         IConnectionMultiplexer redis = ConnectionMultiplexer.Connect(address);
         var limit = new RedisFixedWindowRateLimiterOptions
@@ -31,6 +32,7 @@ internal static class RedisVariant
             )
         );
         services.AddHealthChecks().AddAsyncCheck("redis", PingAsync);
+        return redis;
 
         async Task<HealthCheckResult> PingAsync()
         {

@@ -2,12 +2,12 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Footprint;
 
-/// <summary>What Swim adds to one web application: its start, its threads, its memory, its idle processor time and its first request.</summary>
+/// <summary>What Swim adds to one web application: its start, its first request, its first minute, and what it needs when it is idle.</summary>
 internal static class FootprintMode
 {
     private const int FirstRequests = 7;
 
-    private static readonly string[] Variants = ["none", "redis", "membership", "all"];
+    private static readonly string[] Variants = ["none", "redis", "hangfire", "membership", "all"];
 
     private static double?[] Cores => OperatingSystem.IsLinux() ? [null, 1, 0.5, 0.25] : [null];
 
@@ -64,26 +64,35 @@ internal static class FootprintMode
 
         try
         {
-            // The variants take turns, so that a machine whose speed changes slows them alike.
-            for (var start = 1; start <= FirstRequests; start++)
-            {
-                await Console.Error.WriteLineAsync($"start {start} of {FirstRequests} of each variant");
-
-                foreach (var application in applications)
-                {
-                    await application.StartInstanceAsync();
-                }
-            }
-
+            await StartInTurnsAsync(applications, 1, MeasuredApplication.Instances);
+            await Console.Error.WriteLineAsync("waiting until each instance has run for a minute");
+            await Task.WhenAll(applications.Select(application => application.AwaitFirstMinutesAsync()));
             await Console.Error.WriteLineAsync(
-                $"measuring idle instances for {(IdleUsage.WarmUpTime + IdleUsage.Duration).TotalSeconds} s"
+                $"measuring idle instances for {IdleUsage.Duration.TotalSeconds} s"
             );
-            await Task.Delay(IdleUsage.WarmUpTime);
-            Array.ForEach(await Task.WhenAll(applications.Select(one => one.MeasureAsync())), report.Add);
+            await Task.WhenAll(applications.Select(application => application.MeasureIdleAsync()));
+
+            // The further starts come last, because each replaces an instance, and the others are not idle meanwhile.
+            await StartInTurnsAsync(applications, MeasuredApplication.Instances + 1, FirstRequests);
+            Array.ForEach(await Task.WhenAll(applications.Select(one => one.ToRowAsync())), report.Add);
         }
         finally
         {
             await Task.WhenAll(applications.Select(application => application.DisposeAsync().AsTask()));
+        }
+    }
+
+    /// <summary>The variants take turns, so that a machine whose speed changes slows them alike.</summary>
+    private static async Task StartInTurnsAsync(MeasuredApplication[] applications, int first, int last)
+    {
+        for (var start = first; start <= last; start++)
+        {
+            await Console.Error.WriteLineAsync($"start {start} of {FirstRequests} of each variant");
+
+            foreach (var application in applications)
+            {
+                await application.StartInstanceAsync();
+            }
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class FootprintProgram(string folder, string variant, string red
 
     public string Variant => variant;
 
-    public bool HasSwim => variant is not ("none" or "redis");
+    public bool HasSwim => variant is not ("none" or "redis" or "hangfire");
 
     /// <summary>The executable, which a build has whether it is precompiled or not.</summary>
     public static string PathIn(string folder) =>
@@ -44,4 +44,25 @@ internal sealed class FootprintProgram(string folder, string variant, string red
     public async Task<string> ReadLineAsync(ChildProcess instance) =>
         await instance.ReadLineAsync()
         ?? throw new BenchmarkException($"An instance of {variant} has ended.");
+
+    /// <summary>Asks an instance what it has used so far.</summary>
+    /// <param name="awaitsHealth">Whether the instance answers only when it is healthy.</param>
+    public async Task<UsageTotals> AskForUsageAsync(ChildProcess instance, bool awaitsHealth = false)
+    {
+        var numbers = await AskAsync(instance, awaitsHealth ? "health" : "usage");
+        return new UsageTotals(numbers[0], numbers[1], numbers[2], numbers[3]);
+    }
+
+    /// <summary>Asks an instance how many warnings it has logged, and how many suspicions it has refuted.</summary>
+    public async Task<(long Warnings, long Refutations)> AskForTroublesAsync(ChildProcess instance)
+    {
+        var numbers = await AskAsync(instance, "troubles");
+        return (numbers[0], numbers[1]);
+    }
+
+    private async Task<long[]> AskAsync(ChildProcess instance, string question)
+    {
+        await instance.TypeAsync(question);
+        return Array.ConvertAll((await ReadLineAsync(instance)).Split(' '), long.Parse);
+    }
 }

@@ -5,16 +5,20 @@ using Swim.TestKit;
 
 namespace Swim.Benchmarks.Footprint;
 
-/// <summary>The instances of one variant of Swim.Footprint: their first requests, and what they cost when they are idle.</summary>
+/// <summary>The instances of one variant of Swim.Footprint: their first requests, their first minute, and what they cost when they are idle.</summary>
 internal sealed class MeasuredApplication(FootprintProgram program) : ProcessCluster<ChildProcess>
 {
-    private const int Instances = 3;
+    public const int Instances = 3;
 
     // The wait after a start. By then the instance has compiled its startup code, and so does not slow the next instance.
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan FirstMinute = TimeSpan.FromMinutes(1);
+
     private readonly List<double> _starts = [];
     private readonly List<double> _firstRequests = [];
+    private readonly List<Task<UsageTotals>> _firstMinutes = [];
+    private IdleInstance[] _idle = [];
     private string? _newestUrl;
 
     /// <summary>Starts an instance, and sends it a request as soon as it has started. In a full cluster it replaces the newest instance.</summary>
@@ -29,31 +33,72 @@ internal sealed class MeasuredApplication(FootprintProgram program) : ProcessClu
         }
 
         var clock = Stopwatch.StartNew();
-        var url = await program.ReadLineAsync(Add(program.Start(isSeed: place == 0), place));
-        _newestUrl = url;
+        var instance = Add(program.Start(isSeed: place == 0), place);
+
+        if (replaced is null)
+        {
+            _firstMinutes.Add(AskAfterFirstMinuteAsync(instance));
+        }
+
+        _newestUrl = await program.ReadLineAsync(instance);
         _starts.Add(clock.Elapsed.TotalMilliseconds);
-        _firstRequests.Add(await TimeRequestAsync(new Uri(url)));
+        _firstRequests.Add(await TimeRequestAsync(new Uri(_newestUrl)));
         await Task.Delay(CalmTime);
     }
 
-    /// <summary>Returns the row, which has the medians of the instances and of their starts.</summary>
-    public async Task<object> MeasureAsync()
+    /// <summary>Waits until each of the first instances has run for a minute.</summary>
+    public Task AwaitFirstMinutesAsync() => Task.WhenAll(_firstMinutes);
+
+    public async Task MeasureIdleAsync()
     {
-        var usages = await Task.WhenAll(Members.Select(IdleUsage.MeasureAsync));
+        _idle = await Task.WhenAll(Members.Select(WatchAsync));
         await RequireClusterAsync();
+    }
+
+    /// <summary>Returns the row, which has the medians of the instances and of their starts.</summary>
+    public async Task<object> ToRowAsync()
+    {
+        var firstMinutes = await Task.WhenAll(_firstMinutes);
         return new
         {
             variant = program.Variant,
-            threads = Median(usages.Select(usage => (double)usage.Threads)),
-            residentMegabytes = Median(usages.Select(usage => usage.ResidentMegabytes)),
-            idleMsPerSecond = Median(usages.Select(usage => usage.MillisecondsPerSecond)),
+            threads = Median(_idle.Select(idle => (double)idle.Usage.Threads)),
+            residentMegabytes = Median(_idle.Select(idle => idle.Usage.ResidentMegabytes)),
+            firstMinuteSeconds = Median(
+                firstMinutes.Select(minute => minute.ProcessorMs / 1000.0),
+                digits: 2
+            ),
+            compiledMethods = Median(firstMinutes.Select(minute => (double)minute.CompiledMethods)),
+            idleMsPerSecond = Median(_idle.Select(idle => idle.Usage.MillisecondsPerSecond)),
+            idleWakeUpsPerSecond = _idle[0].After.WakeUps == 0
+                ? (double?)null
+                : PerSecond(totals => totals.WakeUps),
+            idleBytesPerSecond = Math.Round(PerSecond(totals => totals.AllocatedBytes)),
             firstRequestMs = Median(_firstRequests),
             startMs = Median(_starts),
         };
+
+        double PerSecond(Func<UsageTotals, long> read) =>
+            Median(
+                _idle.Select(idle => (read(idle.After) - read(idle.Before)) / IdleUsage.Duration.TotalSeconds)
+            );
     }
 
-    private static double Median(IEnumerable<double> values) =>
-        Math.Round(Report.Quantile([.. values], 0.5)!.Value, 1);
+    private static double Median(IEnumerable<double> values, int digits = 1) =>
+        Math.Round(Report.Quantile([.. values], 0.5)!.Value, digits);
+
+    private async Task<UsageTotals> AskAfterFirstMinuteAsync(ChildProcess instance)
+    {
+        await Task.Delay(FirstMinute);
+        return await program.AskForUsageAsync(instance);
+    }
+
+    private async Task<IdleInstance> WatchAsync(ChildProcess instance)
+    {
+        var before = await program.AskForUsageAsync(instance);
+        var usage = await IdleUsage.MeasureAsync(instance);
+        return new IdleInstance(usage, before, await program.AskForUsageAsync(instance));
+    }
 
     private async Task RequireClusterAsync()
     {
@@ -85,4 +130,6 @@ internal sealed class MeasuredApplication(FootprintProgram program) : ProcessClu
             ? clock.Elapsed.TotalMilliseconds
             : throw new BenchmarkException($"An instance of {program.Variant} has answered '{status}'.");
     }
+
+    private sealed record IdleInstance(IdleUsage Usage, UsageTotals Before, UsageTotals After);
 }

@@ -33,8 +33,8 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
         {
             variant = program.Variant,
             cores = cores ?? Environment.ProcessorCount,
-            processorMs = Median(start => start.ProcessorMs),
-            compiledMethods = Median(start => start.CompiledMethods),
+            processorMs = Median(start => start.Usage.ProcessorMs),
+            compiledMethods = Median(start => start.Usage.CompiledMethods),
             healthyMs = Median(start => start.HealthyMs),
             warnings = starts.Sum(start => start.Warnings),
             warningsOfOthers = await CountWarningsOfOthersAsync() - earlierWarnings,
@@ -55,8 +55,8 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
             var usage = await AwaitHealthAsync(instance);
             var healthyMs = clock.ElapsedMilliseconds;
             await Task.Delay(program.HasSwim && cores < 1 ? WatchTime : TimeSpan.Zero);
-            var troubles = await AskForTroublesAsync(instance);
-            start = new(usage[0], usage[1], healthyMs, troubles[0], IsSuspected: troubles[1] > 0);
+            var troubles = await program.AskForTroublesAsync(instance);
+            start = new(usage, healthyMs, troubles.Warnings, IsSuspected: troubles.Refutations > 0);
         }
 
         instance.CloseInput();
@@ -64,32 +64,14 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
         return start;
     }
 
-    /// <summary>Waits until an instance is healthy, and returns its processor time and the number of its compiled methods.</summary>
-    private async Task<int[]> AwaitHealthAsync(ChildProcess instance)
+    private async Task<UsageTotals> AwaitHealthAsync(ChildProcess instance)
     {
-        await instance.TypeAsync("health");
         _ = await program.ReadLineAsync(instance);
-        return await ReadNumbersAsync(instance);
+        return await program.AskForUsageAsync(instance, awaitsHealth: true);
     }
 
-    /// <summary>Returns the warnings of an instance and its refutations.</summary>
-    private async Task<int[]> AskForTroublesAsync(ChildProcess instance)
-    {
-        await instance.TypeAsync("troubles");
-        return await ReadNumbersAsync(instance);
-    }
+    private async Task<long> CountWarningsOfOthersAsync() =>
+        (await Task.WhenAll(Members.Select(program.AskForTroublesAsync))).Sum(troubles => troubles.Warnings);
 
-    private async Task<int> CountWarningsOfOthersAsync() =>
-        (await Task.WhenAll(Members.Select(AskForTroublesAsync))).Sum(troubles => troubles[0]);
-
-    private async Task<int[]> ReadNumbersAsync(ChildProcess instance) =>
-        Array.ConvertAll((await program.ReadLineAsync(instance)).Split(' '), int.Parse);
-
-    private sealed record Start(
-        int ProcessorMs,
-        int CompiledMethods,
-        long HealthyMs,
-        int Warnings,
-        bool IsSuspected
-    );
+    private sealed record Start(UsageTotals Usage, long HealthyMs, long Warnings, bool IsSuspected);
 }
