@@ -92,9 +92,15 @@ module internal Row =
         else
             RowExtra(suspicion, metadata)
 
+    /// An extra with this suspicion, or none, and with the metadata of `earlier`, which may be null.
+    let extraWith (suspicion: Suspicion<'Id>) (earlier: RowExtra<'Id>) : RowExtra<'Id> =
+        if isNull earlier then extra suspicion ValueNone
+        elif obj.ReferenceEquals(suspicion, earlier.Suspicion) then earlier
+        else extra suspicion earlier.Metadata
+
     /// The same row with this suspicion, or none.
     let withSuspicion (suspicion: Suspicion<'Id>) (row: Row<'Id>) : Row<'Id> =
-        { row with Extra = extra suspicion row.Metadata }
+        { row with Extra = extraWith suspicion row.Extra }
 
     /// The same row with this metadata, or none.
     let withMetadata (metadata: SharedItem<'Id> voption) (row: Row<'Id>) : Row<'Id> =
@@ -105,11 +111,8 @@ module internal Row =
         (record: inref<MemberRecord<'Id>>)
         (slot: int)
         (remarks: Remarks)
-        (suspicion: Suspicion<'Id>)
-        (metadata: SharedItem<'Id> voption)
+        (extra: RowExtra<'Id>)
         : Row<'Id> =
-        let extra = extra suspicion metadata
-
         {
             Identity = record.Identity
             Slot = slot
@@ -121,7 +124,7 @@ module internal Row =
 
     /// The row of a member that becomes known.
     let create (record: MemberRecord<'Id>) slot (suspicion: Suspicion<'Id>) : Row<'Id> =
-        make &record slot Remarks.None suspicion ValueNone
+        make &record slot Remarks.None (extra suspicion ValueNone)
 
     /// Whether the members agree on a row but for what is on its way (R16.1): it is active, or it is Down in our view
     /// alone, and active in theirs.
@@ -188,12 +191,14 @@ type internal MemberRows<'Id> =
     /// The identity at a position, without a copy of the row.
     member rows.IdentityAt(position: int) : 'Id = rows.Cells.Reference(position).Identity
 
+    /// The extra of a row, or null.
+    member rows.ExtraOf(cell: inref<Cell<'Id>>) : RowExtra<'Id> =
+        if cell.Extra < 0 then null else rows.Extras[cell.Extra]
+
     /// Who raised the suspicion of a row, or null.
     member rows.AccuserOf(cell: inref<Cell<'Id>>) : Accuser<'Id> =
-        if cell.Extra < 0 || isNull rows.Extras[cell.Extra].Suspicion then
-            null
-        else
-            rows.Extras[cell.Extra].Suspicion.First
+        let extra = rows.ExtraOf &cell
+        if isNull extra || isNull extra.Suspicion then null else extra.Suspicion.First
 
     /// What a row adds to the digest.
     member rows.DigestOf(cell: inref<Cell<'Id>>) : uint64 =
@@ -201,15 +206,8 @@ type internal MemberRows<'Id> =
             0UL
         else
             let record = Digest.ofRecord cell.Fingerprint cell.Incarnation
-
-            if cell.Extra < 0 then
-                record
-            else
-                record + rows.Extras[cell.Extra].DigestWith cell.Fingerprint
-
-    /// The metadata of a row, if any.
-    member rows.MetadataOf(cell: inref<Cell<'Id>>) : SharedItem<'Id> voption =
-        if cell.Extra < 0 then ValueNone else rows.Extras[cell.Extra].Metadata
+            let extra = rows.ExtraOf &cell
+            if isNull extra then record else record + extra.DigestWith cell.Fingerprint
 
     /// The record of a row.
     member inline rows.RecordOf(cell: inref<Cell<'Id>>) : MemberRecord<'Id> =
@@ -237,7 +235,7 @@ type internal MemberRows<'Id> =
                 Slot = cell.Slot
                 Incarnation = cell.Incarnation
                 Status = cell.Status
-                Extra = if cell.Extra < 0 then null else rows.Extras[cell.Extra]
+                Extra = rows.ExtraOf &cell
             }
 
 /// Changes of `MemberRows`.

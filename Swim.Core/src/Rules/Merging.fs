@@ -94,8 +94,8 @@ module internal Merging =
             elif record.IsActive then before.Remarks.Agreed
             else before.Remarks.Ended origin.IsOurViewAlone
 
-        let metadata = if isSame then step.State.Members.Rows.MetadataOf &before else ValueNone
-        let row = Row.make &record slot remarks suspicion metadata
+        let earlier = if isSame then step.State.Members.Rows.ExtraOf &before else null
+        let row = Row.make &record slot remarks (Row.extraWith suspicion earlier)
 
         step.SetMembers(
             MemberTable.replace step.Comparer step.Owner &step.Random found.Position &row step.State.Members

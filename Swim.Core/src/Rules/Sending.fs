@@ -112,19 +112,6 @@ module internal Sending =
         Strangers.count step &packet
         step.Emit(Send packet)
 
-    /// R8.5: adds the updates that a message of this kind carries, up to `room` bytes. Returns their bytes.
-    let private addUpdates
-        (step: StepContext<'Id>)
-        (header: inref<PacketHeader<'Id>>)
-        (isPing: bool)
-        (room: int)
-        : int =
-        match header.Kind with
-        | MessageKind.Announce -> takeOwnRecord step room
-        | _ when isPing -> takeUpdatesFor step header.Destination room
-        | kind when Message.carriesUpdates kind -> takeUpdates step -1 room
-        | _ -> 0
-
     /// R8.5: returns the records that a message of this kind carries in `room` bytes, and the bytes that they take.
     let private takeRecords
         (step: StepContext<'Id>)
@@ -137,7 +124,13 @@ module internal Sending =
         elif header.Kind = MessageKind.Feed then
             Feeding.choose step header.Destination room
         else
-            let used = addUpdates step &header isPing room
+            let used =
+                match header.Kind with
+                | MessageKind.Announce -> takeOwnRecord step room
+                | _ when isPing -> takeUpdatesFor step header.Destination room
+                | kind when Message.carriesUpdates kind -> takeUpdates step -1 room
+                | _ -> 0
+
             struct (step.Outbox.TakeRecords(), used)
 
     /// R8.5, R8.6: sends a packet with this header, and with the updates and custom broadcasts that its message carries. If
