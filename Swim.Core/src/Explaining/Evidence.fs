@@ -336,34 +336,24 @@ module Evidence =
         (after: State<'Id>)
         (effects: Effects<'Id>)
         : Evidence<'Id> list =
-        if obj.ReferenceEquals(before, after) && effects.Count = 0 then
-            []
-        else
-            let input = event
+        let input = event
+        let mutable found = []
 
-            let ofEffects =
-                [
-                    for index in 0 .. effects.Count - 1 do
-                        match effects[index] with
-                        | Notify event -> yield! ofEvent rules before input after event
-                        | Send packet ->
-                            match input with
-                            | PacketReceived heard -> yield! ofSentDown rules heard.Header.Source packet
-                            | _ -> ()
-                        | _ -> ()
-                ]
+        for index = effects.Count - 1 downto 0 do
+            match effects[index], input with
+            | Notify event, _ -> found <- ofEvent rules before input after event @ found
+            | Send packet, PacketReceived heard ->
+                found <- ofSentDown rules heard.Header.Source packet @ found
+            | _ -> ()
 
-            let found =
-                if obj.ReferenceEquals(before, after) then
-                    ofEffects
-                else
-                    (if obj.ReferenceEquals(before.Probe, after.Probe) then
-                         []
-                     else
-                         ofProbe rules before &event after @ ofForwardedAck before &event after)
-                    @ ofHealth before after
-                    @ ofConfirmations rules before &event after
-                    @ ofIsolation rules before input after ofEffects
-                    @ ofEffects
+        if not (obj.ReferenceEquals(before, after)) then
+            found <-
+                ofHealth before after
+                @ ofConfirmations rules before &event after
+                @ ofIsolation rules before input after found
+                @ found
 
-            List.map (withAnswer rules before) found
+        if not (obj.ReferenceEquals(before.Probe, after.Probe)) then
+            found <- ofProbe rules before &event after @ ofForwardedAck before &event after @ found
+
+        if found.IsEmpty then [] else List.map (withAnswer rules before) found
