@@ -14,6 +14,9 @@ internal interface IMemberContext
     /// <summary>What the member knows now about itself and the cluster.</summary>
     MemberView View { get; }
 
+    /// <summary>The snapshot of <see cref="View"/>, without the cost of reading the rest.</summary>
+    SwimSnapshot<NodeIdentity>? Snapshot { get; }
+
     /// <summary>
     /// Completes when the member has started. It fails if the member never will. Its continuations run on the real thread pool, so logic
     /// that runs in the virtual cluster must not wait for it.

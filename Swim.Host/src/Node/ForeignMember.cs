@@ -14,6 +14,8 @@ internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IConte
 
     public DateTimeOffset? LastAnsweredProbe => null;
 
+    public SwimSnapshot<NodeIdentity> Snapshot => cluster.Snapshot;
+
     public MemberView ReadView()
     {
         var hasJoined = _hasJoined;

@@ -9,6 +9,8 @@ internal interface IContextMember
     /// <inheritdoc cref="IMemberContext.LastAnsweredProbe"/>
     DateTimeOffset? LastAnsweredProbe { get; }
 
+    SwimSnapshot<NodeIdentity> Snapshot { get; }
+
     /// <summary>Returns the member's current view of itself and of the cluster. Any thread may call it.</summary>
     MemberView ReadView();
 

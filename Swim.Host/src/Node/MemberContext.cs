@@ -114,6 +114,8 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
         }
     }
 
+    public SwimSnapshot<NodeIdentity>? Snapshot => _member?.Snapshot;
+
     private StopTimes StopTimes => new(Options?.LeaveTimeout ?? SwimNodeOptions.DefaultLeaveTimeout);
 
     /// <summary>Creates and starts the context of a running cluster that the application has implemented.</summary>
@@ -240,14 +242,14 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
     }
 
     public PeerState StateOf(NodeIdentity process) =>
-        new(View.Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));
+        new(Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));
 
     public void CheckPortOf(NodeIdentity process) => _member?.CheckPortOf(process);
 
     public ILogger CreateLogger(ILogger logger) =>
         new NamingLog(_scheduler.Queue(logger))
         {
-            Names = () => View.Snapshot is { } snapshot ? new KnownNames(snapshot) : null,
+            Names = () => Snapshot is { } snapshot ? new KnownNames(snapshot) : null,
         };
 
     public Task FlushLogAsync() => _scheduler.FlushLogAsync();
@@ -319,7 +321,7 @@ internal sealed class MemberContext : IMemberContext, IServiceContext
             _member!.Feed(_extensions);
         }
 
-        var snapshot = View.Snapshot!;
+        var snapshot = Snapshot!;
         driver.Tell([snapshot.Identity, .. snapshot.Members.Select(member => member.Identity)]);
     }
 }

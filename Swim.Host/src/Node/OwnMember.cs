@@ -13,6 +13,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
 
     public DateTimeOffset? LastAnsweredProbe => Member.Telemetry.LastAnsweredProbe;
 
+    public SwimSnapshot<NodeIdentity> Snapshot => Member.Snapshot;
+
     private HostedMember Member => parts.Member;
 
     public MemberView ReadView()

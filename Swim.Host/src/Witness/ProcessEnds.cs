@@ -58,13 +58,13 @@ internal sealed class ProcessEnds(IMemberContext member)
         !IsStrict
         && (
             !_witness.IsPresent
-            || member.View.Snapshot?.StandingOf(process) == Standing.Left
+            || member.Snapshot?.StandingOf(process) == Standing.Left
             || Judge(process) == Verdict.Ended
         );
 
     /// <inheritdoc cref="MemberRemovals.CoverProcess"/>
     public bool IsRemoved(NodeIdentity process) =>
-        member.View.Snapshot is { } snapshot && MemberRemovals.CoverProcess(snapshot, process);
+        member.Snapshot is { } snapshot && MemberRemovals.CoverProcess(snapshot, process);
 
     /// <summary>Whether the witness shows a process renewing its row, which refutes any report of its end.</summary>
     public bool IsRunning(NodeIdentity process)

@@ -55,7 +55,7 @@ internal sealed class Diagnosis : Feature
             _member.Seeds.AwaitsQuorum
             || (_member.Seeds.HasSilentSeeds && WaitsForSeeds)
             || HasLostAll
-            || (KnowsOfOthers && _member.Telemetry.LastAnsweredProbe is null)
+            || (_member.Telemetry.LastAnsweredProbe is null && KnowsOfOthers)
         );
 
     /// <summary>Why this member can reach none of its seeds; null if it may. Any thread may read it.</summary>
@@ -75,8 +75,7 @@ internal sealed class Diagnosis : Feature
     private bool HasLostAll => Hints.Has(SwimHintKind.CutOff) || Hints.Has(SwimHintKind.Silence);
 
     private bool KnowsOfOthers =>
-        _member.Snapshot is var now
-        && (now.Members.Count > 0 || now.UnconfirmedDowns.Any(other => !now.IsRemoved(other)));
+        _member.Snapshot is var now && (now.Members.Count > 0 || !now.UnconfirmedDowns.All(now.IsRemoved));
 
     public override void Noticed(Finding finding)
     {

@@ -178,7 +178,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
     }
 
     /// <inheritdoc cref="GetReceivers"/>
-    public IReadOnlyList<NodeIdentity> ReceiversOf(string name)
+    public NodeIdentity[] ReceiversOf(string name)
     {
         Activate();
         NodeIdentity[] known;
@@ -200,12 +200,8 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         }
 
         var members = snapshot?.Members.Select(member => member.Identity) ?? [];
-        return
-        [
-            .. members
-                .Where(one => snapshot!.GetMetadata(one).Offer.Subscriptions.ContainsKey(name))
-                .Union(known),
-        ];
+        var listed = members.Where(one => snapshot!.GetMetadata(one).Offer.Subscriptions.ContainsKey(name));
+        return [.. listed.Union(known)];
     }
 
     public List<PeerBacklog> ReadBacklogs()

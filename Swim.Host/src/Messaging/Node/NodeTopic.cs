@@ -33,8 +33,8 @@ internal sealed class NodeTopic : ITopicReader
 
     // The filter compares addresses, because after the member has renewed its identity, the messenger lists the previous identity for a moment.
     public IReadOnlyList<NodeIdentity> Receivers =>
-        _member.View.Snapshot?.Identity is { } self
-            ? [.. _messenger.ReceiversOf(Name).Where(other => !other.HasSameAddress(self))]
+        _member.Snapshot?.Identity is { } self
+            ? Array.FindAll(_messenger.ReceiversOf(Name), other => !other.HasSameAddress(self))
             : [];
 
     public void RequestConfirmation(TimeSpan olderThan) => _subscription.RequestConfirmation(olderThan);

@@ -35,7 +35,7 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
     {
         var data = new Dictionary<string, object>();
         var troubles = new List<string>();
-        var snapshot = member.View.Snapshot;
+        var snapshot = member.Snapshot;
         var decisive = DecisiveRuns.Of(member);
 
         foreach (var job in jobs)

@@ -43,7 +43,7 @@ internal static class LeaseChecks
             isWindows
             && !member.Checks.IsDevelopment
             && !MemberWitness.Of(member).IsPresent
-            && member.View.Snapshot is { Identity.EndPoint.Address: var address }
+            && member.Snapshot is { Identity.EndPoint.Address: var address }
             && !IPAddress.IsLoopback(address)
         )
         {

@@ -78,7 +78,7 @@ internal sealed class PresenceExtension : Extension
 
     public override void Received(SwimMessage message)
     {
-        if (message.Sender.HasSameAddress(View.Snapshot!.Identity))
+        if (message.Sender.HasSameAddress(Member.Snapshot!.Identity))
         {
             return;
         }

@@ -27,7 +27,7 @@ internal sealed class InstanceDirectory(IExtensionEffects effects) : Extension(e
 
     public bool IsGone(Destination.Home home) => home.IsGone(Member);
 
-    public bool IsDraining(NodeIdentity member) => Member.View.Snapshot!.GetMetadata(member).IsDraining;
+    public bool IsDraining(NodeIdentity member) => Member.Snapshot!.GetMetadata(member).IsDraining;
 
     /// <summary>Chooses another instance that is not stopping; null if there is none, or this member can no longer forward.</summary>
     public NodeIdentity? FindSuccessor()

@@ -47,7 +47,7 @@ internal sealed class RequestForwarder(
 
     private IOwnership Ownership => field ??= ForwardingCluster.Get<IOwnership>(services);
 
-    private NodeIdentity Self => _member.View.Snapshot!.Identity;
+    private NodeIdentity Self => _member.Snapshot!.Identity;
 
     /// <summary>
     /// Whether the owner can authorize a request by its client's connection. The owner must read a <see cref="ClientConnection"/>, and have a counterpart of

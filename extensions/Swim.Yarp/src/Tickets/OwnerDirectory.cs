@@ -9,7 +9,7 @@ internal sealed class OwnerDirectory(IExtensionEffects effects, IHostEnvironment
 {
     private readonly ConcurrentDictionary<NodeIdentity, RemoteOwner> _owners = [];
 
-    private SwimSnapshot<NodeIdentity> Snapshot => Member.View.Snapshot!;
+    private SwimSnapshot<NodeIdentity> Snapshot => Member.Snapshot!;
 
     public RemoteOwner Get(NodeIdentity identity)
     {
