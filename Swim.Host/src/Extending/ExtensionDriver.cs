@@ -173,7 +173,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
                 return;
             }
 
-            Run(() => _extension.Finish(ending));
+            Run(extension => extension.Finish(ending));
 
             if (IsWaitOver)
             {
@@ -194,7 +194,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
             if (_finished is not null && !_isOverdue)
             {
                 _isOverdue = true;
-                Run(_extension.RanOutOfTime);
+                Run(extension => extension.RanOutOfTime());
             }
         }
     }
@@ -207,7 +207,7 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         {
             _isStopped = true;
             _timer.Dispose();
-            Run(_extension.Stop);
+            Run(extension => extension.Stop());
         }
     }
 
@@ -311,15 +311,15 @@ internal sealed class ExtensionDriver<T> : IExtensionDriver, IExtensionEffects, 
         if (!_isStopped && Now.Ticks >= _extension.DueAt)
         {
             _extension.DueAt = MemberClock.Never;
-            Run(_extension.Tick);
+            Run(extension => extension.Tick());
         }
     }
 
-    private void Run(Action callback)
+    private void Run(Action<T> callback)
     {
         try
         {
-            callback();
+            callback(_extension);
         }
         catch (Exception exception)
         {

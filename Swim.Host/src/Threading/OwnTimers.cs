@@ -118,11 +118,12 @@ internal sealed class OwnTimers
     private sealed class OwnTimer(OwnTimers timers, Action<Action> post, Action ring, ITimer? other) : ITimer
     {
         private volatile bool _isDisposed;
+        private Action? _ring;
 
         public long Number { get; } = Interlocked.Increment(ref timers._lastNumber);
         public TimeSpan DueAt { get; set; }
 
-        public void PostRing() => post(Ring);
+        public void PostRing() => post(_ring ??= Ring);
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {

@@ -31,7 +31,7 @@ internal sealed class ContentWriter
         where T : IBinaryInteger<T>, IUnsignedNumber<T>
     {
         Span<byte> bytes = stackalloc byte[number.GetByteCount()];
-        number.WriteLittleEndian(bytes);
+        number.TryWriteLittleEndian(bytes, out _);
         Write(bytes);
     }
 

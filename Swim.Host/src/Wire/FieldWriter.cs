@@ -29,8 +29,9 @@ internal ref struct FieldWriter
 
     public readonly byte[] ToArray() => _array?.Length == _length ? _array : Written.ToArray();
 
+    // WriteLittleEndian would box the number, because the interface implements that method.
     public void WriteNumber<T>(T number)
-        where T : IBinaryInteger<T> => number.WriteLittleEndian(Allocate(number.GetByteCount()));
+        where T : IBinaryInteger<T> => number.TryWriteLittleEndian(Allocate(number.GetByteCount()), out _);
 
     public void WriteFlag(bool flag) => WriteNumber(Convert.ToByte(flag));
 

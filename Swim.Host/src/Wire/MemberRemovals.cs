@@ -95,10 +95,7 @@ internal static class MemberRemovals
         {
             Standing.Active or Standing.Silent => false,
             Standing.Removed => true,
-            _ => Read(snapshot, KeyOf(process))
-                .Exists(one =>
-                    one.Identity.HasSameAddress(process) && one.Identity.Generation >= process.Generation
-                ),
+            _ => HasRemoval(snapshot, process, since: process.Generation),
         };
 
     /// <summary>
@@ -107,5 +104,9 @@ internal static class MemberRemovals
     public static bool IsRemovedAt(SwimSnapshot<NodeIdentity> snapshot, NodeIdentity address) =>
         snapshot.TryGetMember(address, out var record)
             ? snapshot.IsRemoved(record.Identity)
-            : Read(snapshot, KeyOf(address)).Exists(removal => removal.Identity.HasSameAddress(address));
+            : HasRemoval(snapshot, address, since: 0);
+
+    private static bool HasRemoval(SwimSnapshot<NodeIdentity> snapshot, NodeIdentity address, ulong since) =>
+        Read(snapshot, KeyOf(address))
+            .Exists(one => one.Identity.HasSameAddress(address) && one.Identity.Generation >= since);
 }

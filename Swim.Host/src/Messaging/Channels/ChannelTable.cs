@@ -36,7 +36,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
 
     public void ReviewWatched()
     {
-        foreach (var channel in _watched.ToList())
+        foreach (var channel in _watched.ToArray())
         {
             Review(channel);
         }

@@ -188,12 +188,16 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     /// <summary>
     /// Stores the full queues that a status reports, with their credit. Unused earlier credit is carried over, as is a debt from a long message.
     /// </summary>
-    public void SetCredit(Dictionary<string, long> granted, int maxCredit) =>
-        _fullThere = granted.ToDictionary(
-            entry => entry.Key,
-            entry => Math.Min(_fullThere.GetValueOrDefault(entry.Key) + entry.Value, maxCredit),
-            StringComparer.Ordinal
-        );
+    /// <param name="granted">Becomes the channel's own table, so the caller must not use it again.</param>
+    public void SetCredit(Dictionary<string, long> granted, int maxCredit)
+    {
+        foreach (var (name, credit) in granted)
+        {
+            granted[name] = Math.Min(_fullThere.GetValueOrDefault(name) + credit, maxCredit);
+        }
+
+        _fullThere = granted;
+    }
 
     public void SpendCredit(Transmission transmission)
     {

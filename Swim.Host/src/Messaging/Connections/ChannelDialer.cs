@@ -45,7 +45,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
     public void TickDatagramSockets()
     {
-        foreach (var socket in Port.Sockets.Count == 0 ? [] : Port.Sockets.Values.ToList())
+        foreach (var socket in Port.Sockets.Values.ToArray())
         {
             socket.Tick();
         }

@@ -30,7 +30,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
     /// <summary>Closes the connections that match. Their channels connect again, and lose no message.</summary>
     public void CloseWhere(Func<ChannelConnection, bool> which)
     {
-        foreach (var connection in _connections.Where(which).ToList())
+        foreach (var connection in _connections.Where(which).ToArray())
         {
             Close(connection);
         }

@@ -15,6 +15,8 @@ internal sealed class Heartbeats(Messenger messenger)
     /// <summary>A member with more connections than this sends heartbeats every two seconds.</summary>
     public const int ManyConnections = 40;
 
+    private readonly Func<string, bool> _isOfApplication = name =>
+        messenger.Subscriptions.Inboxes.GetValueOrDefault(name)?.Owner == NameOwner.Application;
     private bool _isOddSecond;
 
     /// <summary>Sends the heartbeats that are due. It is called once a second.</summary>
@@ -66,8 +68,5 @@ internal sealed class Heartbeats(Messenger messenger)
         connection.HasAnsweredWithHeartbeat = false;
     }
 
-    private bool HasApplicationTopic(PeerChannel channel) =>
-        channel.Started.Any(name =>
-            messenger.Subscriptions.Inboxes.GetValueOrDefault(name)?.Owner == NameOwner.Application
-        );
+    private bool HasApplicationTopic(PeerChannel channel) => channel.Started.Any(_isOfApplication);
 }

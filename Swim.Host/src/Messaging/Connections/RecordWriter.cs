@@ -89,13 +89,8 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
     {
         if (channel.IsStatusDue || (channel.Outbox.HasUnsent && channel.UnreportedBytes > 0))
         {
-            frames.Write(
-                ChannelRecords.Status(
-                    channel.Received,
-                    channel.IsPingDue ? state.Now : 0,
-                    channel.LocalFullQueues
-                )
-            );
+            var ping = channel.IsPingDue ? state.Now : 0;
+            frames.Write(ChannelRecords.Status(channel.Received, ping, channel.LocalFullQueues));
             QueueCredit.ClearGrants(channel);
             channel.NoteStatusSent();
         }

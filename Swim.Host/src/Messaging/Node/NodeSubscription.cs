@@ -175,16 +175,16 @@ internal sealed class NodeSubscription : ISwimSubscription
     private SwimMessage? ReadFrom(Messenger messenger)
     {
         var message = messenger.Subscriptions.Read(_subscriber);
+        return message?.Call is { } call ? Accept(message, call) : message;
+    }
 
-        if (message?.Call is { } call)
-        {
-            // The source needs no disposal, because it has no timer and no wait handle. Its callbacks are the user's code, and run outside the lock.
-            var aborted = new CancellationTokenSource();
-            message.CallAborted = aborted.Token;
-            call.Aborted = () => _messenger.Scheduler.Cancel(aborted);
-            call.Sender = _replySender;
-        }
-
+    private SwimMessage Accept(SwimMessage message, IncomingCall call)
+    {
+        // The source needs no disposal, because it has no timer and no wait handle. Its callbacks are the user's code, and run outside the lock.
+        var aborted = new CancellationTokenSource();
+        message.CallAborted = aborted.Token;
+        call.Aborted = () => _messenger.Scheduler.Cancel(aborted);
+        call.Sender = _replySender;
         return message;
     }
 

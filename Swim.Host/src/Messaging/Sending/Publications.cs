@@ -34,10 +34,9 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     /// <summary>Returns the processes that can receive a message of this name now.</summary>
     public NodeIdentity[] ReceiversOf(string name) =>
         [
-            .. state
-                .Peers.SubscribersOf(name)
-                .Where(peer => ChannelTable.IsPresent(peer) && Transmissions.Receives(peer, name))
-                .Select(peer => peer.Identity),
+            .. from peer in state.Peers.SubscribersOf(name)
+            where ChannelTable.IsPresent(peer) && peer.Offer.SpeaksChannels
+            select peer.Identity,
         ];
 
     /// <summary>Resets the counts of published messages, because this member has a new identity, under which it has published nothing yet.</summary>

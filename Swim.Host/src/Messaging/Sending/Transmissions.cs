@@ -81,7 +81,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
             return;
         }
 
-        foreach (var node in transmission.Waiters?.ToList() ?? [])
+        foreach (var node in transmission.Waiters?.ToArray() ?? [])
         {
             var isMissed = transmission.Kind == RecordKind.Published;
             node.Value.Lane.Remove(node, isMissed);
@@ -108,7 +108,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
 
     public void RouteWaiting()
     {
-        foreach (var transmission in _unrouted.Count == 0 ? [] : _unrouted.ToList())
+        foreach (var transmission in _unrouted.ToArray())
         {
             if (!transmission.HasEnded && TryRoute(transmission))
             {
@@ -125,7 +125,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
     {
         RouteWaiting();
 
-        foreach (var transmission in _pending.ToList())
+        foreach (var transmission in _pending.ToArray())
         {
             if (state.Now < transmission.Deadline)
             {

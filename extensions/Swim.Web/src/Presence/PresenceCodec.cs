@@ -23,7 +23,7 @@ internal static class PresenceCodec
 
     public static byte[] Write(PresenceFrame frame)
     {
-        var writer = new FieldWriter(UsualSize);
+        var writer = new FieldWriter(stackalloc byte[UsualSize]);
         writer.WriteNumber(Version);
 
         switch (frame)
