@@ -1,5 +1,6 @@
 namespace Swim.Core.Leases
 
+open System.Collections.Generic
 open System.Collections.Immutable
 
 /// When an exchange was sent, and when its reply came.
@@ -93,20 +94,20 @@ module internal Outgoing =
         (before: RenewalStage)
         (after: RenewalStage)
         : struct (OutgoingRenewals<'Lease, 'Renewal> * 'Renewal list) =
-        // A builder copies each node of the tree once, and not once for each of the leases.
-        let renewals = state.Renewals.ToBuilder()
-
         let moved =
             [
                 for lease in leases do
                     match tryFind state lease with
                     | ValueSome found when found.Stage = before ->
-                        renewals[lease] <- { found with Stage = after; StoodUntil = repeatedIn state lease }
-                        found.Renewal
+                        KeyValuePair(lease, { found with Stage = after; StoodUntil = repeatedIn state lease })
                     | _ -> ()
             ]
 
-        struct ({ state with Renewals = renewals.ToImmutable() }, moved)
+        match moved with
+        | [] -> struct (state, [])
+        // One call copies each node of the tree once, and not once for each of the leases.
+        | _ ->
+            struct ({ state with Renewals = state.Renewals.SetItems moved }, moved |> List.map _.Value.Renewal)
 
     /// Records the sending of the next exchange, which withdraws the leases in `Withdrawn` and names the due renewals of `named`.
     let send

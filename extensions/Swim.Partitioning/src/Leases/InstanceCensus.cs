@@ -16,7 +16,8 @@ internal sealed class InstanceCensus(IMemberContext member, MemberView view, Lea
 
     /// <summary>Whether the set of silent instances that count has changed. That can happen without a change of the view.</summary>
     public bool IsOutdated =>
-        _counted.Any(one =>
+        view.Silences.Count > 0
+        && _counted.Any(one =>
             !FindSilent(one.Value.Filter, one.Key.MaxPartitionTime).SequenceEqual(one.Value.Silent)
         );
 

@@ -163,7 +163,7 @@ internal sealed class LeaseMembers
         && record.Identity == process
         && record.Status == MemberStatus.Suspect;
 
-    private bool LacksMetadata(NodeIdentity member) => !Snapshot.HasMetadataOf(member);
+    private bool LacksMetadata(NodeIdentity member) => Snapshot.GetMetadata(member).InstanceId == Guid.Empty;
 
     private Facts FactsOf(NodeIdentity process)
     {

@@ -23,16 +23,8 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
     private SwimSnapshot<NodeIdentity> Snapshot => view.Snapshot!;
 
     /// <summary>Returns the current rows of possible rivals that are being renewed, or may be.</summary>
-    public RivalRead Read()
-    {
-        var read = witness.LastRead;
-        var rows =
-            from row in read?.Rows.AsEnumerable() ?? []
-            where (row.Value.IsRenewed || IsOpen(row.Value)) && MayBeRival(row.Key)
-            orderby row.Key.Generation
-            select new RivalRow(row.Key, row.Value.Reservations, row.Value.IsRenewed, IsOlder(row.Key));
-        return new RivalRead([.. rows], read?.AfterVersion ?? 0);
-    }
+    public RivalRead Read() =>
+        witness.LastRead is { } read ? new([.. FindRivals(read.Rows)], read.AfterVersion) : new([], 0);
 
     /// <summary>
     /// Whether a process renews its row and may be an heir. An heir may have taken over a lease from a process that is older than this member, is
@@ -86,6 +78,12 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
 
         return heirs;
     }
+
+    private IEnumerable<RivalRow> FindRivals(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows) =>
+        from row in rows
+        where (row.Value.IsRenewed || IsOpen(row.Value)) && MayBeRival(row.Key)
+        orderby row.Key.Generation
+        select new RivalRow(row.Key, row.Value.Reservations, row.Value.IsRenewed, IsOlder(row.Key));
 
     private static bool IsOpen(WatchedRow row) =>
         !row.IsRenewed && row.UnchangedFor < ProcessEnds.UnchangedTime;

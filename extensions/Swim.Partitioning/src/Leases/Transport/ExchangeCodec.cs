@@ -36,6 +36,7 @@ internal static class ExchangeCodec
 
     private const byte ExchangeKind = 1;
     private const byte ListKind = 2;
+    private const int UsualSize = 16;
 
     // The report of a job has a few hundred bytes. A larger one is left out, so that it cannot spoil the exchange of other leases.
     private const int MaxProgressSize = 4096;
@@ -110,7 +111,7 @@ internal static class ExchangeCodec
 
     private static byte[] Encode(Action<Writer> write)
     {
-        using var stream = new MemoryStream();
+        using var stream = new MemoryStream(UsualSize);
         using var writer = new Writer(stream);
         write(writer);
         return stream.ToArray();
@@ -135,7 +136,7 @@ internal static class ExchangeCodec
 
     private sealed class Writer(Stream stream) : BinaryWriter(stream)
     {
-        private readonly Dictionary<NodeIdentity, int> _indexes = [];
+        private Dictionary<NodeIdentity, int> Indexes => field ??= [];
 
         public void Write(LeaseId lease)
         {
@@ -235,15 +236,15 @@ internal static class ExchangeCodec
         /// <summary>Writes an identity in full the first time in a message, and as an index afterwards.</summary>
         private void Write(NodeIdentity identity)
         {
-            if (_indexes.TryGetValue(identity, out var index))
+            if (Indexes.TryGetValue(identity, out var index))
             {
                 Write7BitEncodedInt(index);
                 return;
             }
 
-            Write7BitEncodedInt(_indexes.Count);
+            Write7BitEncodedInt(Indexes.Count);
             Write(identity.ToString());
-            _indexes.Add(identity, _indexes.Count);
+            Indexes.Add(identity, Indexes.Count);
         }
 
         private void Write(NodeIdentity[] members)
@@ -262,9 +263,10 @@ internal static class ExchangeCodec
         // How many member lists are kept for reuse. The leases of one holder mostly have the same voters, and a joint electorate has two lists.
         private const int RememberedLists = 4;
 
-        private readonly List<NodeIdentity> _identities = [];
-        private readonly List<NodeIdentity> _members = [];
-        private readonly Queue<NodeIdentity[]> _lists = [];
+        // The exchanges of an idle member name no member, so these collections are created on demand.
+        private List<NodeIdentity> Identities => field ??= [];
+        private List<NodeIdentity> Members => field ??= [];
+        private Queue<NodeIdentity[]> Lists => field ??= [];
 
         public LeaseId ReadId() => new(ReadUInt64(), ReadUInt64());
 
@@ -342,19 +344,19 @@ internal static class ExchangeCodec
         /// <summary>Reads a list of members. Equal lists in a message share one array, which is safe because no step changes a list.</summary>
         private NodeIdentity[] ReadMembers()
         {
-            _members.Clear();
+            Members.Clear();
 
             for (var count = ReadCount(MaxMembers); count > 0; count--)
             {
-                _members.Add(ReadIdentity());
+                Members.Add(ReadIdentity());
             }
 
-            return _members.Count == 0 ? [] : Share(CollectionsMarshal.AsSpan(_members));
+            return Members.Count == 0 ? [] : Share(CollectionsMarshal.AsSpan(Members));
         }
 
         private NodeIdentity[] Share(ReadOnlySpan<NodeIdentity> members)
         {
-            foreach (var known in _lists)
+            foreach (var known in Lists)
             {
                 if (members.SequenceEqual(known))
                 {
@@ -362,13 +364,13 @@ internal static class ExchangeCodec
                 }
             }
 
-            if (_lists.Count == RememberedLists)
+            if (Lists.Count == RememberedLists)
             {
-                _lists.Dequeue();
+                Lists.Dequeue();
             }
 
             var list = members.ToArray();
-            _lists.Enqueue(list);
+            Lists.Enqueue(list);
             return list;
         }
 
@@ -376,15 +378,15 @@ internal static class ExchangeCodec
         {
             var index = Read7BitEncodedInt();
 
-            if (index == _identities.Count)
+            if (index == Identities.Count)
             {
                 var text = System.Text.Encoding.UTF8.GetString(ReadBytes(ReadCount(byte.MaxValue)));
-                _identities.Add(
+                Identities.Add(
                     NodeIdentity.TryParse(text, out var identity) ? identity : throw new FormatException()
                 );
             }
 
-            return (uint)index < _identities.Count ? _identities[index] : throw new FormatException();
+            return (uint)index < Identities.Count ? Identities[index] : throw new FormatException();
         }
     }
 }

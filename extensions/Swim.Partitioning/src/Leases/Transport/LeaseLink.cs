@@ -175,13 +175,12 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     private void OnReply(ExchangeReply reply, List<Item> items, HolderTime sentAt)
     {
-        var answers = items.Zip(reply.Replies).ToList();
-        var granted = answers.Where(one => one is (Renewal, { IsGranted: true }));
+        var granted = items.Where((item, at) => item is Renewal && reply.Replies[at] is { IsGranted: true });
         (_outgoing, var again) = Outgoing.answered(
             _outgoing,
             reply.IsRepeated,
             reply.Lapsed,
-            [.. granted.Select(one => one.First.Lease.Id)],
+            [.. granted.Select(one => one.Lease.Id)],
             new ExchangeTimes(sentAt, effects.AwakeNow)
         );
 
@@ -190,9 +189,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
             _due.Enqueue(renewal);
         }
 
-        foreach (var (item, answer) in answers)
+        for (var at = 0; at < items.Count; at++)
         {
-            Deliver(item, answer, sentAt);
+            Deliver(items[at], reply.Replies[at], sentAt);
         }
     }
 
