@@ -244,18 +244,21 @@ internal sealed class CacheKeeper : Extension
     {
         var snapshot = _instances.Snapshot;
         PlanStep();
-        Trust.Keys.Seed = (uint)snapshot.Identity.Generation ^ (uint)snapshot.Identity.EndPoint.Port;
+        Trust.Keys.Seed = (uint)snapshot.Identity.Generation ^ (uint)snapshot.Identity.Port;
         Trust.Keys.DropOld(Trust.Now);
         _isSoleSurvivor = _isSoleSurvivor && snapshot.Members.All(HasEnded);
 
-        if (_absences.RestoreRefuted(snapshot))
+        if (!_absences.IsIdle && _absences.RestoreRefuted(snapshot))
         {
             _catchUp.Require();
         }
 
         _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
 
-        if (_absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, _cover))
+        if (
+            !_absences.IsIdle
+            && _absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, _cover)
+        )
         {
             _catchUp.Require();
             Memory.Recover(_lastReturn);

@@ -52,7 +52,7 @@ internal sealed class InstanceWaits(
             }
         }
 
-        foreach (var wait in _waits.Count == 0 ? [] : _waits.ToList())
+        foreach (var wait in _waits.ToArray())
         {
             // A call can fail before the end of its receiver is certain, or before the witness has confirmed that end.
             wait.Open?.RemoveWhere(HasEnded);

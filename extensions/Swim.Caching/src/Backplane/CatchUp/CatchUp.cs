@@ -63,7 +63,7 @@ internal sealed class CatchUp(
     /// </summary>
     public void RequireIfIncomplete()
     {
-        if (HasMissedInstance())
+        if (Trust.Now - _first?.At < MaxJoinTime.Ticks && instances.Others.Exists(_first!.HasMissed))
         {
             HasCaughtUp = false;
             IsDue = true;
@@ -164,11 +164,6 @@ internal sealed class CatchUp(
         caughtUp(time);
     }
 
-    private bool HasMissedInstance() =>
-        _first is { } first
-        && Trust.Now - first.At < MaxJoinTime.Ticks
-        && instances.Others.Exists(other => !first.Asked.Contains(other) && first.WasRunning(other));
-
     /// <param name="At">When the first catch-up began, by <see cref="Caching.Trust.Now"/>.</param>
     /// <param name="TimeOfDay">The time of day at that point, to compare with the generations of other instances.</param>
     private sealed record FirstCatchUp(long At, DateTimeOffset TimeOfDay)
@@ -176,8 +171,9 @@ internal sealed class CatchUp(
         /// <summary>The instances that have answered with their own removals.</summary>
         public HashSet<NodeIdentity> Asked { get; } = [];
 
-        /// <summary>Whether the instance had started by then. A generation is the time of a process's start, in microseconds since 1970.</summary>
-        public bool WasRunning(NodeIdentity other) =>
-            other.Generation <= (TimeOfDay + ClockTolerance - DateTimeOffset.UnixEpoch).TotalMicroseconds;
+        /// <summary>Whether an instance had started by then, and was not asked. A generation is the time of a process's start, in microseconds since 1970.</summary>
+        public bool HasMissed(NodeIdentity other) =>
+            !Asked.Contains(other)
+            && other.Generation <= (TimeOfDay + ClockTolerance - DateTimeOffset.UnixEpoch).TotalMicroseconds;
     }
 }

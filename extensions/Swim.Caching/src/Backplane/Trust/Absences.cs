@@ -41,6 +41,9 @@ internal sealed class Absences(
 
     public bool IsEmpty => _absent.Count == 0;
 
+    /// <summary>Whether no instance is absent or may return, and no clearing is postponed, so that a step has nothing to review.</summary>
+    public bool IsIdle => _absent.Count + _writtenOff.Count + _takenForEnded.Count == 0 && !_hasEnded;
+
     public IEnumerable<NodeIdentity> Instances => _absent.Keys;
 
     /// <summary>R25.3: the processes for which a strict member waits until an operator removes them.</summary>
