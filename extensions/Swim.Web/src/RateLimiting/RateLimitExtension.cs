@@ -341,9 +341,12 @@ internal sealed class RateLimitExtension : Extension
 
     private void Upkeep()
     {
-        // An instance that was taken for ended can be heard again without any change of the members (R20.11).
-        _handover.ReadMembers();
-        _handover.Advance();
+        if (!IsSettled || _handover.MayBeOutdated)
+        {
+            _handover.ReadMembers();
+            _handover.Advance();
+        }
+
         Client.Reports.Flush(haveKeysMoved: false);
         _endedHolders.ReviewWatched();
         _counts.Sweep(SweptEntries, Now.Ticks);

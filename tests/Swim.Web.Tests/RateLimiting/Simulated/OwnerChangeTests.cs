@@ -166,6 +166,20 @@ public sealed class OwnerChangeTests : LimitedCluster
     }
 
     [Fact]
+    public void R27_4_A_crashed_instance_is_no_owner_before_the_members_change()
+    {
+        var (crashed, observer) = (All[0].Machine, All[1]);
+        Granted(3, Thirty, observer.OwnedKey(Thirty, All));
+        crashed.Process.Kill();
+
+        Cluster.Within(1, () => observer.Driver.Shared.Instances == 2);
+        Assert.All(
+            observer.Process.Context.Snapshot!.Members,
+            one => Assert.Equal(MemberStatus.Alive, one.Status)
+        );
+    }
+
+    [Fact]
     public void R27_4_An_instance_that_is_heard_again_is_an_owner_without_a_change_of_the_members()
     {
         var (rejecting, observer) = (All[0].Machine, All[1]);

@@ -35,6 +35,7 @@ internal sealed class CountHandover(
     private bool _isEnding;
     private bool _areRolesNew;
     private bool _hasForeignCounts;
+    private bool _lacksReceivers;
 
     /// <summary>Whether another instance still takes this instance for an owner, and so may ask it for permits, although this instance is a guest.</summary>
     public bool IsStillAsked =>
@@ -53,6 +54,9 @@ internal sealed class CountHandover(
     /// <summary>Whether <see cref="Advance"/> has nothing to wait for.</summary>
     public bool IsSettled =>
         !_hasForeignCounts && roster.Peers.All.All(peer => peer.Seen == Self.Role && peer.AwaitedUntil == 0);
+
+    /// <summary>R20.11: an instance can end, or be heard again after it seemed to have ended, without any change of the members.</summary>
+    public bool MayBeOutdated => _lacksReceivers || !roster.Peers.Identities.All(IsActive);
 
     private LimitPeer Self => roster.Self;
 
@@ -80,7 +84,9 @@ internal sealed class CountHandover(
             _areRolesNew = true;
         }
 
-        _areRolesNew |= roster.Peers.Update([.. effects.Topic.Receivers.Where(IsActive)]);
+        var receivers = effects.Topic.Receivers;
+        _areRolesNew |= roster.Peers.Update([.. receivers.Where(IsActive)]);
+        _lacksReceivers = roster.Peers.Count < receivers.Count;
 
         // This instance has left, so no peer tells it of roles. All peers are taken for owners, because a guest soon becomes an owner or leaves.
         foreach (var peer in snapshot.HasLeft ? roster.Peers.All : [])
@@ -89,9 +95,6 @@ internal sealed class CountHandover(
             peer.Role = LimitRole.Owner;
             peer.Seen = Self.Role;
         }
-
-        bool IsActive(NodeIdentity member) =>
-            effects.Member.StateOf(member) is { Standing: Standing.Active, HasEnded: false };
     }
 
     /// <summary>Counts permits that another instance has reported.</summary>
@@ -200,6 +203,9 @@ internal sealed class CountHandover(
     /// known of the latest change of owners.
     /// </summary>
     private void PassOnIfForeign(LimitKey key) => _hasForeignCounts |= roster.OwnerOf(key) != Self;
+
+    private bool IsActive(NodeIdentity member) =>
+        effects.Member.StateOf(member) is { Standing: Standing.Active, HasEnded: false };
 
     private void ChooseRole()
     {

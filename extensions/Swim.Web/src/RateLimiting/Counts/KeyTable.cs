@@ -98,7 +98,7 @@ internal sealed class KeyTable<T>(int capacity)
             }
         }
 
-        if (Count == 0)
+        if (Count == 0 && _entries.Capacity > 0)
         {
             _byDigest.Clear();
             _entries.TrimExcess();
