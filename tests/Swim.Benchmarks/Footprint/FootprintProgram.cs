@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Host;
 using Swim.TestKit;
 
@@ -37,7 +38,15 @@ internal sealed class FootprintProgram(string folder, string variant, string red
             $"--Swim:Keys={_key}",
             "--Swim:AcknowledgedChecks=no-affinity",
         ];
-        return new ChildProcess(command, Deadline.Longest, folder, showsErrors: true);
+
+        try
+        {
+            return new ChildProcess(command, Deadline.Longest, folder, showsErrors: true);
+        }
+        catch (Win32Exception error)
+        {
+            throw new BenchmarkException(error.Message);
+        }
     }
 
     /// <summary>Reads the next line of an instance. The first is its URL.</summary>
@@ -47,11 +56,13 @@ internal sealed class FootprintProgram(string folder, string variant, string red
 
     /// <summary>Asks an instance what it has used so far.</summary>
     /// <param name="awaitsHealth">Whether the instance answers only when it is healthy.</param>
-    public async Task<UsageTotals> AskForUsageAsync(ChildProcess instance, bool awaitsHealth = false)
-    {
-        var numbers = await AskAsync(instance, awaitsHealth ? "health" : "usage");
-        return new UsageTotals(numbers[0], numbers[1], numbers[2], numbers[3]);
-    }
+    public async Task<UsageTotals> AskForUsageAsync(ChildProcess instance, bool awaitsHealth = false) =>
+        await AskAsync(instance, awaitsHealth ? "health" : "usage")
+            is [var ms, var methods, var bytes, var wakeUps]
+            ? new UsageTotals(ms, methods, bytes, wakeUps)
+            : throw new BenchmarkException(
+                $"The application in {folder} reports other figures than this benchmark reads. Build tests/{Name} from this commit."
+            );
 
     /// <summary>Asks an instance how many warnings it has logged, and how many suspicions it has refuted.</summary>
     public async Task<(long Warnings, long Refutations)> AskForTroublesAsync(ChildProcess instance)
