@@ -9,6 +9,7 @@ internal static class Curves
     public static void Draw(string file, IEnumerable<(string Work, int Members, double Nanoseconds)> points)
     {
         using var plot = new Plot();
+        plot.Add.Palette = new ScottPlot.Palettes.Category20();
         plot.Title("Time of an operation", 15);
         plot.XLabel("members");
         plot.YLabel("nanoseconds");
