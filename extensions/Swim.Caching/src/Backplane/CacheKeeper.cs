@@ -254,11 +254,9 @@ internal sealed class CacheKeeper : Extension
         }
 
         _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
+        int CountPresent() => _instances.Others.Count + _events.PeerCount + 1;
 
-        if (
-            !_absences.IsIdle
-            && _absences.Review(snapshot, () => _instances.Others.Count + _events.PeerCount + 1, _cover)
-        )
+        if (!_absences.IsIdle && _absences.Review(snapshot, CountPresent, _cover))
         {
             _catchUp.Require();
             Memory.Recover(_lastReturn);
