@@ -160,6 +160,8 @@ items:
       - name: Changelog
         href: CHANGELOG.md
         items:
+          - name: 0.1.0-alpha.0.1606
+            href: releases/0.1.0-alpha.0.1606.md
           - name: 0.1.0-alpha.0.1502
             href: releases/0.1.0-alpha.0.1502.md
           - name: 0.1.0-alpha.0.1369

@@ -2,7 +2,7 @@ using Swim.Core.Leases;
 
 namespace Swim.Partitioning.Tests.Simulated;
 
-/// <summary>The <c>crashes</c> of a lease's progress (R22.16), as release 0.1.0-alpha.0.1502 writes and reads them.</summary>
+/// <summary>The <c>crashes</c> of a lease's progress (R22.16), as release 0.1.0-alpha.0.1606 writes and reads them.</summary>
 public sealed class CrashRecordBytesTests
 {
     // A reply with one grant, whose news have only a progress. The length and the JSON of the progress follow.
@@ -44,6 +44,30 @@ public sealed class CrashRecordBytesTests
             '"scheduledAt":"2026-01-01T00:00:00+00:00","plannedAt":"2026-01-01T00:00:00+00:00",'
             '"attempt":4,"isCatchUp":false,"isOpen":true},"failures":2,'
             '"crashes":{"count":3,"isOpen":false,"retryAt":"2026-01-01T00:00:40.5+00:00"}}'
+            """
+        );
+
+    [Fact]
+    public void A_streak_has_its_survivors_its_lost_holders_and_its_exemption() =>
+        AssertGolden(
+            new(
+                Number: 7,
+                Sequence: 4,
+                LastRun: null,
+                Run: null,
+                Failures: 0,
+                new(
+                    Count: 2,
+                    IsOpen: true,
+                    Survivors: 3,
+                    Lost: [GoldenBytes.Identity("10.0.0.1:7946#1"), GoldenBytes.Identity("10.0.0.2:7946#5")],
+                    IsExempt: true
+                )
+            ),
+            """
+            ac01
+            '{"number":7,"sequence":4,"mark":null,"run":null,"failures":0,"crashes":{"count":2,"isOpen":true,'
+            '"survivors":3,"lost":["10.0.0.1:7946#1","10.0.0.2:7946#5"],"isExempt":true}}'
             """
         );
 

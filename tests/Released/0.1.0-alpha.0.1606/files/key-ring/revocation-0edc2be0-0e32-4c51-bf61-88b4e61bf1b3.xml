@@ -1,0 +1,1 @@
+<revocation version="1"><revocationDate>2027-01-05T11:54:36.4039878Z</revocationDate><key id="0edc2be0-0e32-4c51-bf61-88b4e61bf1b3" /><reason>It has leaked.</reason></revocation>
