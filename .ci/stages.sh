@@ -6,9 +6,6 @@
 # is the exit code of the last step.
 declare quick room engine status
 
-# The number of this day stays the same if a run passes midnight.
-today=$(($(date +%s) / 86400))
-
 stage_format() {
     step dotnet tool restore
     step dotnet fantomas --check Swim.Core tools demo tests docs samples
@@ -48,7 +45,7 @@ stage_build() {
 
 # It has a compiler server of its own, because a server keeps the priority of the build that has started it.
 stage_releases() {
-    SharedCompilationId=swim-releases step dotnet fsi tests/Released/pack.fsx ${SWIM_RELEASES:+"$SWIM_RELEASES"}
+    SharedCompilationId=swim-releases step dotnet fsi tests/Released/pack.fsx
 }
 
 # The soak and the benchmarks run optimized builds. F# inlines across projects only there, so some errors occur in no other build.
@@ -106,19 +103,6 @@ run_tests() {
             test_step dotnet test "tests/$suite" --no-build -p:RunsAsProgram=true --filter "$filter"
         fi
     done
-}
-
-# Prints the version in SWIM_RELEASES, or else one between the oldest and the newest release. They take turns by the day.
-further_release() {
-    local versions
-    mapfile -t versions < <(find tests/Released -mindepth 1 -maxdepth 1 -name '[0-9]*' -printf '%f\n' | sort -V | sed '1d; $d')
-    echo "${SWIM_RELEASES:-${versions[$((today % ${#versions[@]}))]}}"
-}
-
-# With --full, the stage `long` has mixed all releases.
-stage_further_release() {
-    [ -n "$quick" ] || return 0
-    test_step env "SWIM_RELEASES=$(further_release)" dotnet test tests/Swim.Compatibility.Tests --no-build -p:RunsAsProgram=true
 }
 
 stage_net11() {

@@ -41,8 +41,8 @@ jobs:
         env:
           # In the default folder, one of the runner's own SDKs could be chosen instead.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
-      - name: Pack the newest release, with which the next step compares the public API
-        run: dotnet fsi tests/Released/pack.fsx "$(dotnet msbuild Directory.Packages.props -getProperty:ReleasedVersion)"
+      - name: Pack the previous release, with which the next step compares the public API
+        run: dotnet fsi tests/Released/pack.fsx
       - run: dotnet pack Swim.sln -p:PackForAllSystems=true -o artifacts/packages
       - uses: actions/upload-artifact@v7
         with:

@@ -118,7 +118,7 @@ jobs:
       fail-fast: false
       matrix:
         stages:
-          - format lint quick build releases long further-release traces demo libraries
+          - format lint quick build releases long traces demo libraries
           - models
           - build mutants trace-mutants
           - build units net11 pack packages site guides

@@ -267,7 +267,11 @@ async Task ProtectAsync()
 static async Task<IHost> StartServiceAsync(Action<IServiceCollection> add)
 {
     var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
-        new() { ApplicationName = "Shop", Args = ["Swim:Bind=127.0.0.1:0"] }
+        new()
+        {
+            ApplicationName = "Shop",
+            Args = ["Swim:Bind=127.0.0.1:0", "Swim:AcknowledgedChecks=no-key,no-seeds"],
+        }
     );
     add(builder.Services);
     var host = builder.Build();

@@ -1,15 +1,11 @@
-// Packs the libraries of releases from their commits, into a cache outside the checkout. A release that is in the cache is not packed
-// again. The script prints the folder of each release, and its progress on the standard error.
+// Packs the libraries of the previous release from its commit into a cache outside the checkout, unless they are in that cache already.
+// The script prints the folder of the packages, and its progress on the standard error. Directory.Packages.props names the release.
 //
-//     dotnet fsi tests/Released/pack.fsx               the oldest and the newest release
-//     dotnet fsi tests/Released/pack.fsx all
-//     dotnet fsi tests/Released/pack.fsx VERSION...
+//     dotnet fsi tests/Released/pack.fsx
 open System
 open System.Diagnostics
 open System.IO
 open System.Text.Json
-open System.Text.RegularExpressions
-open System.Xml.Linq
 
 type Release = { Version: string; Commit: string }
 
@@ -34,43 +30,6 @@ let run (folder: string) (program: string) (arguments: string list) : string =
     match tryRun folder program arguments with
     | 0, output -> output
     | _, output -> raise (PackingException $"{output}\n'{program} {String.Join(' ', arguments)}' failed.")
-
-/// All releases, the oldest first. Numbers are padded to one length, and the final tilde sorts 1.0.0 after 1.0.0-alpha.
-let releases: Release list =
-    [
-        for folder in Directory.GetDirectories __SOURCE_DIRECTORY__ do
-            for project in Directory.GetFiles(folder, "*.csproj") do
-                {
-                    Version = Path.GetFileName folder
-                    Commit = (XElement.Load(project).Descendants "ReleasedCommit" |> Seq.exactlyOne).Value
-                }
-    ]
-    |> List.sortBy (fun release -> Regex.Replace(release.Version, "[0-9]+", _.Value.PadLeft(9, '0')) + "~")
-
-let choose (word: string) : Release list =
-    match releases |> List.filter (fun release -> word = "all" || word = release.Version) with
-    | [] ->
-        let versions = String.Join(", ", releases |> List.map _.Version)
-        raise (PackingException $"There is no release '{word}'. Write all, or some of these: {versions}.")
-    | found -> found
-
-/// Writes a solution filter with those of today's libraries that a checkout has. Early releases had them in other folders.
-let writeFilter (checkout: string) : string =
-    let today = JsonElement.Parse(File.ReadAllText $"{root}/deploy/Libraries.slnf")
-
-    let projects =
-        [
-            for project in today.GetProperty("solution").GetProperty("projects").EnumerateArray() do
-                let name = project.GetString().Split '\\' |> Array.last
-
-                for path in Directory.GetFiles(checkout, name, SearchOption.AllDirectories) do
-                    Path.GetRelativePath(checkout, path)
-        ]
-
-    let filter = Path.Combine(checkout, "Released.slnf")
-    let solution = {| path = "Swim.sln"; projects = projects |}
-    File.WriteAllText(filter, JsonSerializer.Serialize {| solution = solution |})
-    filter
 
 /// Git makes its objects read-only, and Windows deletes no such file.
 let delete (folder: string) : unit =
@@ -115,7 +74,7 @@ let pack (release: Release) (folder: string) : unit =
 
         run checkout "git" [ "checkout"; "--quiet"; release.Commit ] |> ignore
 
-        run checkout "dotnet" ([ "pack"; writeFilter checkout; "-o"; packages ] @ withoutChecks)
+        run checkout "dotnet" ([ "pack"; "deploy/Libraries.slnf"; "-o"; packages ] @ withoutChecks)
         |> ignore
 
         if not (File.Exists $"{packages}/Swim.Host.{release.Version}.nupkg") then
@@ -129,21 +88,20 @@ let pack (release: Release) (folder: string) : unit =
         delete room
 
 try
-    let chosen =
-        match List.ofArray fsi.CommandLineArgs[1..] with
-        | [] -> [ releases.Head; List.last releases ]
-        | words -> List.collect choose words
+    let query = "-getProperty:ReleasedVersion,ReleasedCommit,ReleasedPackages"
+    let answer = run root "dotnet" [ "msbuild"; "Directory.Packages.props"; query ]
+    let properties = JsonElement.Parse(answer).GetProperty "Properties"
 
-    let cache =
-        run root "dotnet" [ "msbuild"; "Directory.Packages.props"; "-getProperty:ReleaseCache" ]
+    let property (name: string) : string = properties.GetProperty(name).GetString()
 
-    for release in chosen do
-        let folder = Path.GetFullPath(Path.Combine(cache, release.Version))
+    let folder = Path.GetFullPath(property "ReleasedPackages")
 
-        if not (Directory.Exists folder) then
-            pack release folder
+    if not (Directory.Exists folder) then
+        let release = { Version = property "ReleasedVersion"; Commit = property "ReleasedCommit" }
 
-        printfn $"{folder}"
+        pack release folder
+
+    printfn $"{folder}"
 with PackingException reason ->
     eprintfn $"{reason}"
     exit 1

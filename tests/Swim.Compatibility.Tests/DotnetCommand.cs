@@ -10,15 +10,15 @@ internal static class DotnetCommand
     /// Runs a program to its end, expects the exit code 0, and returns its standard output. Its standard error may have anything,
     /// because the tool reports its progress there when a busy machine makes it slow.
     /// </summary>
-    public static async Task<string> RunAsync(string folder, string[] arguments, TimeSpan? limit = null)
+    public static Task<string> RunAsync(string folder, string[] arguments, TimeSpan? limit = null) =>
+        RunAsync(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder }, limit);
+
+    /// <inheritdoc cref="RunAsync(string, string[], TimeSpan?)"/>
+    public static async Task<string> RunAsync(ProcessStartInfo start, TimeSpan? limit = null)
     {
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = folder,
-        };
-        var command = string.Join(' ', arguments);
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
+        var command = string.Join(' ', start.ArgumentList);
         using var process = Process.Start(start)!;
 
         try

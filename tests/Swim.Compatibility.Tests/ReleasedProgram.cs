@@ -2,19 +2,21 @@ using Swim.Compatibility.Tests.Mixed;
 
 namespace Swim.Compatibility.Tests;
 
-/// <summary>The program in <c>tests/Swim.Released</c>, compiled against a release, with one version of the libraries beside it.</summary>
+/// <summary>The program in <c>tests/Swim.Released</c>, compiled against the previous release, with one version of the libraries beside it.</summary>
 /// <param name="libraries">The version of those libraries, or "today".</param>
 /// <param name="file">The path of the program.</param>
 internal sealed class ReleasedProgram(string libraries, string file)
 {
     private readonly Lazy<LoadedProgram> _loaded = new(() => new LoadedProgram(libraries, file));
 
-    /// <summary>The program of the first release with today's libraries.</summary>
-    public static ReleasedProgram Today => Release.All[0].WithLibrariesOfToday;
+    /// <summary>The program with the libraries of the previous release.</summary>
+    public static ReleasedProgram Previous { get; } =
+        new(Releases.Previous, BuiltProgram.PathOf(Releases.FolderOf(Releases.Previous), "Swim.Released"));
 
-    /// <summary>One program for each version of the libraries: those of the mixed releases, the oldest first, and then today's.</summary>
-    public static IReadOnlyList<ReleasedProgram> All =>
-        [.. Release.Mixed.Select(release => release.WithOwnLibraries), Today];
+    /// <summary>The same program after an update of the packages, without being compiled again.</summary>
+    public static ReleasedProgram Today { get; } = Previous.CopyBesideLibrariesOfToday();
+
+    public static IReadOnlyList<ReleasedProgram> All => [Previous, Today];
 
     public string Libraries => libraries;
 
@@ -26,20 +28,32 @@ internal sealed class ReleasedProgram(string libraries, string file)
     public LoadedProgram Loaded => _loaded.Value;
 
     /// <summary>Runs the program to its end, expects success, and returns what it printed.</summary>
-    public Task<string> RunAsync(params string[] arguments) =>
-        DotnetCommand.RunAsync(Folder, [file, .. arguments]);
-
-    public ReleasedProgram CopyBesideLibrariesOfToday()
+    public async Task<string> RunAsync(params string[] arguments)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "updated", libraries));
+        using var home = new Folder();
+        return await DotnetCommand.RunAsync(StartInfoOf(home, arguments));
+    }
+
+    /// <summary>
+    /// Returns how to start the program. Each process needs a home of its own, as on a machine of its own. Otherwise the processes would
+    /// find each other's keys of logins on disk.
+    /// </summary>
+    public ProcessStartInfo StartInfoOf(Folder home, IEnumerable<string> arguments) =>
+        new("dotnet", [file, .. arguments])
+        {
+            WorkingDirectory = Folder,
+            Environment = { ["HOME"] = home[""], ["LOCALAPPDATA"] = home[""] },
+        };
+
+    private ReleasedProgram CopyBesideLibrariesOfToday()
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "updated"));
 
         // The runtime finds all libraries in the folder, because there is no list of them (.deps.json).
         string[] files =
         [
             .. Directory.EnumerateFiles(AppContext.BaseDirectory, "*.dll"),
             .. NativeLibraries(),
-            // An update downgrades no other package, and the releases brought a later FSharp.Core than Swim needs now.
-            Path.Combine(Folder, "FSharp.Core.dll"),
             file,
             Path.ChangeExtension(file, "runtimeconfig.json"),
         ];

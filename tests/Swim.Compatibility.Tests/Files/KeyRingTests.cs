@@ -11,7 +11,7 @@ namespace Swim.Compatibility.Tests.Files;
 /// </summary>
 public sealed class KeyRingTests
 {
-    public static TheoryData<string> Versions => Release.VersionsFrom(Release.V698);
+    public static TheoryData<string> Versions => [.. Releases.From(Releases.V698)];
 
     [Theory]
     [MemberData(nameof(Versions))]
@@ -37,7 +37,7 @@ public sealed class KeyRingTests
         );
 
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
-            new() { ApplicationName = "Shop", Args = ["Swim:Bind=127.0.0.1:0"] }
+            new() { ApplicationName = "Shop", Args = ReleasedFiles.Alone }
         );
         builder.Services.AddDataProtection().PersistKeysToSwim(directory);
         using var host = builder.Build();

@@ -13,10 +13,10 @@ public sealed class LastRunTests : IDisposable
     private readonly Folder _folder = new();
     private readonly ConcurrentQueue<JobRun> _runs = [];
 
-    public static TheoryData<string> Versions => Release.VersionsFrom(Release.V459);
+    public static TheoryData<string> Versions => [.. Releases.From(Releases.V459)];
 
     /// <summary>The file of release 459 has no schedule.</summary>
-    public static TheoryData<string> VersionsWithSchedule => Release.VersionsFrom(Release.V698);
+    public static TheoryData<string> VersionsWithSchedule => [.. Releases.From(Releases.V698)];
 
     [Theory]
     [MemberData(nameof(Versions))]
@@ -72,11 +72,13 @@ public sealed class LastRunTests : IDisposable
 
     private async Task<IHost> StartAsync(DateTimeOffset now, string schedule, TimeSpan settleTime)
     {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+            new() { Args = ReleasedFiles.Alone }
+        );
         builder.Services.AddSingleton<TimeProvider>(new FixedDate(now));
         builder.Services.AddSingleton(_runs);
         builder
-            .Services.AddSwim(options => options.Bind = "127.0.0.1:0")
+            .Services.AddSwim()
             .AddClusterJob<Report>(options =>
             {
                 options.Schedule = schedule;

@@ -5,7 +5,7 @@ namespace Swim.Compatibility.Tests.Files;
 /// <summary>The small files beside a member give it what is in them.</summary>
 public sealed class MembersKeysAndSeedsTests
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => [.. Releases.All];
 
     [Theory]
     [MemberData(nameof(Versions))]

@@ -3,7 +3,7 @@ namespace Swim.Compatibility.Tests.Files;
 /// <summary>Recordings of each release replay to their end.</summary>
 public sealed class RecordingTests
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => [.. Releases.All];
 
     public static TheoryData<string, string> Recordings => ReleasedFiles.Matching("*.swimrec*");
 

@@ -5,8 +5,15 @@ namespace Swim.Compatibility.Tests.Files;
 /// <summary>The files that users of each release stored, and the tool of today that opens them.</summary>
 internal static class ReleasedFiles
 {
+    /// <summary>The settings of a service that runs on loopback without a key and without seeds.</summary>
+    public static readonly string[] Alone =
+    [
+        "Swim:Bind=127.0.0.1:0",
+        "Swim:AcknowledgedChecks=no-key,no-seeds",
+    ];
+
     /// <summary>Returns the folder with the files of a release.</summary>
-    public static string FolderOf(string version) => Release.Of(version).PathOf("files");
+    public static string FolderOf(string version) => Path.Combine(Releases.FolderOf(version), "files");
 
     public static string PathOf(string version, string name) => Path.Combine(FolderOf(version), name);
 
@@ -20,9 +27,9 @@ internal static class ReleasedFiles
     /// <summary>Returns the version and the name of each file that matches a pattern, for theories.</summary>
     public static TheoryData<string, string> Matching(string pattern) =>
         [
-            .. from release in Release.All
-            from path in Directory.EnumerateFiles(FolderOf(release.Version), pattern)
-            select (release.Version, Path.GetFileName(path)),
+            .. from version in Releases.All
+            from path in Directory.EnumerateFiles(FolderOf(version), pattern)
+            select (version, Path.GetFileName(path)),
         ];
 
     /// <summary>Runs <c>swim</c> in the folder of a release, expects success, and returns the JSON that it prints.</summary>

@@ -13,7 +13,7 @@ public sealed class SeedsTableTests
         ClusterName = "orders",
     };
 
-    public static TheoryData<string> Versions => Release.VersionsFrom(Release.V698);
+    public static TheoryData<string> Versions => [.. Releases.From(Releases.V698)];
 
     [Theory]
     [MemberData(nameof(Versions))]
@@ -31,7 +31,7 @@ public sealed class SeedsTableTests
         await MoveRowAsync(database, 2, second, age);
 
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
-            new() { Args = ["Swim:Bind=127.0.0.1:0", "Swim:ClusterName=orders"] }
+            new() { Args = [.. ReleasedFiles.Alone, "Swim:ClusterName=orders"] }
         );
         builder
             .Services.AddSwim()

@@ -7,22 +7,18 @@ namespace Swim.Compatibility.Tests.Files;
 /// <summary>An <c>appsettings.json</c> with every setting of a release, written as that release documents it.</summary>
 public sealed class SettingsTests
 {
-    public static TheoryData<string> Versions => Release.Versions;
+    public static TheoryData<string> Versions => [.. Releases.All];
 
-    public static TheoryData<string> MixedVersions => Release.MixedVersions;
-
-    [Theory]
-    [MemberData(nameof(MixedVersions))]
-    public void Each_setting_has_the_value_that_it_had_with_the_release(string version)
+    [Fact]
+    public void Each_setting_has_the_value_that_it_had_with_the_previous_release()
     {
-        var release = Release.Of(version);
-        var folder = ReleasedFiles.FolderOf(version);
-        var before = Call(release.WithOwnLibraries, "Read", folder);
-        var today = Call(release.WithLibrariesOfToday, "Read", folder);
+        var folder = ReleasedFiles.FolderOf(Releases.Previous);
+        var before = Call(ReleasedProgram.Previous, "Read", folder);
+        var today = Call(ReleasedProgram.Today, "Read", folder);
 
         Assert.Equal(before, today.Where(setting => before.ContainsKey(setting.Key)).ToDictionary());
         // No value may be the default, because a setting that is ignored would have that value too.
-        Assert.Empty(before.Intersect(Call(release.WithOwnLibraries, "Defaults")));
+        Assert.Empty(before.Intersect(Call(ReleasedProgram.Previous, "Defaults")));
     }
 
     [Theory]
@@ -41,6 +37,7 @@ public sealed class SettingsTests
                 options.Keys.Clear();
                 options.Seeds.Clear();
                 options.SeedsFile = null;
+                options.AcknowledgedChecks.Add("no-seeds");
                 options.JoinTimeout = null;
                 options.MembersFile = Path.Combine(folder, "members");
                 options.RecordingPath = Path.Combine(folder, options.RecordingPath!);

@@ -14,9 +14,9 @@ public sealed class WitnessTableTests : IDisposable
 
     private readonly Folder _folder = new();
 
-    public static TheoryData<string> Versions => Release.VersionsFrom(Release.V887);
+    public static TheoryData<string> Versions => [.. Releases.From(Releases.V887)];
 
-    public static TheoryData<string> VersionsWithReservations => Release.VersionsFrom(Release.V1369);
+    public static TheoryData<string> VersionsWithReservations => [.. Releases.From(Releases.V1369)];
 
     private string Database => $"Data Source={_folder["witness.sqlite"]};Pooling=false";
 
@@ -138,7 +138,7 @@ public sealed class WitnessTableTests : IDisposable
     private async Task<IHost> StartAsync(Action<ISwimBuilder>? addFeatures = null)
     {
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
-            new() { ApplicationName = "Shop", Args = ["Swim:Bind=127.0.0.1:0", "Swim:ClusterName=orders"] }
+            new() { ApplicationName = "Shop", Args = [.. ReleasedFiles.Alone, "Swim:ClusterName=orders"] }
         );
         var swim = builder.Services.AddSwim().AddDatabaseWitness(SqliteFactory.Instance, Database);
         addFeatures?.Invoke(swim);

@@ -34,8 +34,9 @@ public sealed partial class CommandListTests
     /// <summary>What <c>swim COMMAND --help</c> prints, without a process for each.</summary>
     private static string HelpOf(string command) =>
         (string)
-            OwnAssemblies
-                .Tool.GetType("Swim.Cli.CommandLine")!
+            Assembly
+                .LoadFrom(BuiltProgram.PathOf("tools/Swim.Cli", "swim"))
+                .GetType("Swim.Cli.CommandLine")!
                 .GetMethod("help")!
                 .Invoke(null, [FSharpOption<string>.Some(command)])!;
 

@@ -65,6 +65,7 @@ public sealed class DashboardListTests(SmallCluster cluster)
     {
         using var client = new HttpClient { BaseAddress = new Uri(cluster.Url) };
         client.DefaultRequestHeaders.Add("X-Swim-Control", "1");
+        client.DefaultRequestHeaders.Authorization = new("Bearer", SmallCluster.Token);
 
         var answers = await Task.WhenAll(
             GetAsync(client, "GET status", "status"),

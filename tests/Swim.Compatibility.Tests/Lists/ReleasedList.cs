@@ -1,12 +1,12 @@
 namespace Swim.Compatibility.Tests.Lists;
 
 /// <summary>
-/// A list in <c>tests/Released/lists</c>: what any release has of the things that scripts, alerts and dashboards of users rely on.
+/// A list in <c>tests/Released/lists</c>: what the previous release has of the things that scripts, alerts and dashboards of users rely on.
 /// A line is a thing, or <c>THING: KIND or KIND</c>, as in <c>members --json .members[].name: null or string</c>.
 /// </summary>
 /// <remarks>
-/// Only a new release changes the lists. Each run writes those that it would have to <c>artifacts/lists</c>: all of these,
-/// and what is new.
+/// Only a new release changes the lists, and each run writes those of today to <c>artifacts/lists</c>. What is removed on purpose
+/// stands in <c>tests/Released/removed.txt</c>.
 /// </remarks>
 internal static class ReleasedList
 {
@@ -26,14 +26,18 @@ internal static class ReleasedList
         var file = RepositoryFiles.PathOf("tests", "Released", "lists", $"{name}.txt");
         var released = Read(File.Exists(file) ? File.ReadLines(file) : []);
         var now = Read(today);
-        Write(name, Read([.. Lines(released), .. Lines(now)]));
+
+        // One run may not show all kinds of a field, so a field that stays keeps the kinds of the release.
+        Write(name, Read([.. Lines(released.Where(thing => now.ContainsKey(thing.Key))), .. Lines(now)]));
 
         Assert.True(released.Count > 0, $"{file} is missing or empty, so restore it from git");
-        var broken = Broken(released, now).ToList();
+        var removed = File.ReadAllLines(RepositoryFiles.PathOf("tests", "Released", "removed.txt"));
+        var promised = released.Where(thing => !removed.Contains($"{name} {thing.Key}"));
+        var broken = Broken(promised, now).ToList();
         Assert.True(
             broken.Count == 0,
-            $"Scripts, alerts and dashboards of users rely on what {file} has. Keep it, and put what "
-                + $"is new beside it:\n  {string.Join("\n  ", broken)}"
+            $"Scripts, alerts and dashboards of users rely on what {file} has. Keep it, or name it in "
+                + $"tests/Released/removed.txt and give its upgrade step in the changelog:\n  {string.Join("\n  ", broken)}"
         );
     }
 
@@ -42,7 +46,7 @@ internal static class ReleasedList
         Broken(Read(released), Read(today));
 
     private static IEnumerable<string> Broken(
-        SortedDictionary<string, SortedSet<string>> released,
+        IEnumerable<KeyValuePair<string, SortedSet<string>>> released,
         SortedDictionary<string, SortedSet<string>> today
     )
     {
@@ -79,7 +83,7 @@ internal static class ReleasedList
         return things;
     }
 
-    private static IEnumerable<string> Lines(SortedDictionary<string, SortedSet<string>> things) =>
+    private static IEnumerable<string> Lines(IEnumerable<KeyValuePair<string, SortedSet<string>>> things) =>
         things.Select(each =>
             each.Value.Count == 0 ? each.Key : $"{each.Key}{Between}{string.Join(Or, each.Value)}"
         );

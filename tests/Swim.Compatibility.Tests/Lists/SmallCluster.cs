@@ -7,6 +7,9 @@ namespace Swim.Compatibility.Tests.Lists;
 /// </summary>
 public sealed class SmallCluster : IAsyncLifetime
 {
+    /// <summary>The control token of the agents, which the commands send.</summary>
+    public const string Token = "the-control-token-of-the-small-cluster";
+
     // No suspicion expires: what the members say does not depend on how busy the machine is.
     private static readonly string[] Lasting = ["--config", "local", "suspect-to-down-after=1h"];
 
@@ -55,6 +58,8 @@ public sealed class SmallCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        // The agents and the commands inherit the variable, so none of them reads or writes the token file of this user.
+        Environment.SetEnvironmentVariable("SWIM_CONTROL_TOKEN", Token);
         WriteFiles();
         _closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _first = StartAgent("127.0.0.1:0", "--name", "a", "--stats", "1");
@@ -126,10 +131,11 @@ public sealed class SmallCluster : IAsyncLifetime
         _secondUrl = await UrlOfAsync(Second);
     }
 
-    private static async Task<string> UrlOfAsync(AgentProcess agent) =>
-        (await agent.UntilAsync("the dashboard", line => line.Name == "dashboard"))
-            .Line.GetProperty("url")
-            .GetString()!;
+    private static async Task<string> UrlOfAsync(AgentProcess agent)
+    {
+        var printed = await agent.UntilAsync("the dashboard", line => line.Name == "dashboard");
+        return new Uri(printed.Line.GetProperty("url").GetString()!).GetLeftPart(UriPartial.Path);
+    }
 
     private AgentProcess StartAgent(string address, params string[] more) =>
         AgentProcess.Start([

@@ -1,40 +1,36 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
-/// One process of each release in <see cref="Release.Mixed"/> and one of today form a cluster, and use all their features at the same time. Each
-/// feature is tried in both directions between each two processes that have it.
+/// A process of the previous release and a process of today form a cluster, and use all features at the same time, each in both directions.
 /// </summary>
 [Collection(nameof(MixedClusters))]
 public sealed class AllFeaturesTests
 {
     [Fact]
-    public async Task Each_feature_works_between_all_releases_that_have_it()
+    public async Task Each_feature_works_between_the_previous_release_and_today()
     {
         await using var cluster = new ShopCluster();
 
-        // The newest start first, because the jobs would have no leases if a member without leases were the oldest.
-        foreach (var program in ShopProgram.All.Reverse())
+        foreach (var program in ReleasedProgram.All)
         {
             await cluster.AddAsync(program);
         }
 
         var all = cluster.Serving.ToList();
-        var web = all.FindAll(shop => shop.Program.HasMessagesAndWeb);
         await Task.WhenAll(all.Select(shop => shop.UntilNamesAsync("members", all.Except([shop]))));
 
         await Task.WhenAll([
             .. all.Select(shop => EventArrivesAsync(shop, all)),
-            .. web.Select(shop => MessagesArriveAsync(shop, all)),
-            LeaseMovesToEachAsync(web),
-            RemovalsArriveAsync("prices", all.FindAll(shop => shop.Program.HasSchedulesAndCaches)),
-            // Beside release 459, removals also travel as events. That release lacks this cache, so its removals must arrive as messages.
-            RemovalsArriveAsync("rates", web),
-            UseWebAsync(web),
-            LimitIsSharedAsync(cluster.WithWorkersAndLimits),
-            PresenceIsSharedAsync(cluster.WithWorkersAndLimits),
-            StateChecks.WitnessWorksAsync(cluster.WithWorkersAndLimits),
-            FlagsAreWatchedAsync(cluster.WithWatchesAndMarks),
-            StateChecks.InvalidationsArriveAsync(cluster.WithOwnCache),
+            .. all.Select(shop => MessagesArriveAsync(shop, all)),
+            LeaseMovesToEachAsync(all),
+            RemovalsArriveAsync("prices", all),
+            RemovalsArriveAsync("rates", all),
+            UseWebAsync(all),
+            LimitIsSharedAsync(all),
+            PresenceIsSharedAsync(all),
+            StateChecks.WitnessWorksAsync(all),
+            FlagsAreWatchedAsync(all),
+            StateChecks.InvalidationsArriveAsync(all),
             cluster.JobsRunAsync(),
         ]);
 
@@ -66,21 +62,12 @@ public sealed class AllFeaturesTests
 
     private static async Task MessagesArriveAsync(Shop from, List<Shop> all)
     {
-        var receivers = all.FindAll(shop => shop.Program.HasMessagesAndWeb);
-        await from.UntilNamesAsync("receivers", receivers);
+        await from.UntilNamesAsync("receivers", all);
+        await from.AskAsync("broadcast to-all");
 
         foreach (var to in all.Except([from]))
         {
-            var expected = receivers.Contains(to)
-                ? $"{to.Name} answers hello"
-                : nameof(MessageError.NoReceiver);
-            Assert.Equal(expected, await from.AskAsync($"call {to.Name} hello"));
-        }
-
-        await from.AskAsync("broadcast to-all");
-
-        foreach (var to in receivers.Except([from]))
-        {
+            Assert.Equal($"{to.Name} answers hello", await from.AskAsync($"call {to.Name} hello"));
             await from.AskAsync($"send {to.Name} to-one");
             await HearsAsync(to, $"to-all from {from.Name}");
             await HearsAsync(to, $"to-one from {from.Name}");
@@ -198,12 +185,8 @@ public sealed class AllFeaturesTests
             Assert.Equal(login.User, await to.UserOfAsync(login));
 
             await RequestIsForwardedAsync(from, to, login);
-
-            if (from.Program.HasWorkersAndLimits && to.Program.HasWorkersAndLimits)
-            {
-                await StateChecks.SessionReturnsAsync(from, to);
-                await StateChecks.ConnectionReturnsAsync(from, to, login);
-            }
+            await StateChecks.SessionReturnsAsync(from, to);
+            await StateChecks.ConnectionReturnsAsync(from, to, login);
 
             await HubReachesAsync(from, to, login);
 
@@ -234,14 +217,10 @@ public sealed class AllFeaturesTests
             $"{to.Name} adds tea for {login.User} from port {port} at {from.Url.Authority}",
             await from.RequestAsync(HttpMethod.Post, $"/carts/{cart}", login.Cookie, "tea")
         );
-
-        if (from.Program.HasWatchesAndMarks && to.Program.HasWatchesAndMarks)
-        {
-            Assert.Equal(
-                $"{to.Name} serves port {port} of {from.Name}",
-                await from.RequestAsync(HttpMethod.Get, $"/carts/{cart}/entrance", login.Cookie)
-            );
-        }
+        Assert.Equal(
+            $"{to.Name} serves port {port} of {from.Name}",
+            await from.RequestAsync(HttpMethod.Get, $"/carts/{cart}/entrance", login.Cookie)
+        );
     }
 
     private static async Task HubReachesAsync(Shop from, Shop to, Login login)
@@ -260,6 +239,6 @@ public sealed class AllFeaturesTests
         Assert.Equal(to.Name, await speaker.InvokeAsync("Ask", listener.Id));
     }
 
-    /// <summary>An extra run of the job that only members with leases have.</summary>
+    /// <summary>An extra run of the job whose lease moves.</summary>
     private sealed record Export(string Holder, long Number, string Outcome);
 }

@@ -1,7 +1,7 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
 /// <summary>
-/// R21.7: three processes of a service are replaced one by one, from the oldest mixed release with caches to today and back, while a price changes.
+/// Three processes of a service are replaced one by one, from the previous release to today and back, while a price changes.
 /// </summary>
 [Collection(nameof(MixedClusters))]
 public sealed class CacheUpgradeTests : IAsyncDisposable
@@ -9,7 +9,6 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
     private const int Instances = 3;
 
     private static readonly TimeSpan MaxStaleTime = TimeSpan.FromSeconds(5);
-    private static readonly Release Old = Release.MixedFrom(Release.V459).First();
 
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly List<MemberProcess> _started = [];
@@ -21,25 +20,16 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
 
     private IEnumerable<MemberProcess> Serving => _serving.Select(one => one.Process);
 
-    private int EventsHeard => Serving.Sum(process => process.Heard.Values.Sum());
-
     [Fact]
     public async Task Removals_reach_all_instances_during_an_upgrade_and_a_rollback()
     {
         for (var count = 0; count < Instances; count++)
         {
-            await AddAsync(Old.WithOwnLibraries);
+            await AddAsync(ReleasedProgram.Previous);
         }
 
-        await ReplaceAllAsync(Old.WithLibrariesOfToday);
-
-        // Only that release has sent its removals as events.
-        if (Old.Version == Release.V459)
-        {
-            await EventsEndAsync();
-        }
-
-        await ReplaceAllAsync(Old.WithOwnLibraries);
+        await ReplaceAllAsync(ReleasedProgram.Today);
+        await ReplaceAllAsync(ReleasedProgram.Previous);
 
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"{_replacedAt.Count} prices, the stalest after {_stalest}"
@@ -102,27 +92,6 @@ public sealed class CacheUpgradeTests : IAsyncDisposable
             await AllAreFreshAsync();
             inARow = (await to.AskAsync($"read {other} lost")).GetString() == "kept" ? inARow + 1 : 0;
         }
-    }
-
-    /// <summary>
-    /// Waits until removals no longer travel as events. An instance hears its own events at once, so 20 changes without an event show that none is
-    /// published.
-    /// </summary>
-    private async Task EventsEndAsync()
-    {
-        var deadline = _clock.Elapsed + Deadline.Generous;
-        var heard = 0;
-        Assert.NotEqual(0, EventsHeard);
-
-        while (heard != EventsHeard)
-        {
-            Assert.True(_clock.Elapsed < deadline, "Removals are still published as events.");
-            heard = EventsHeard;
-            var lastPrice = _replacedAt.Count + 20;
-            await ChangeUntilAsync(() => _replacedAt.Count >= lastPrice);
-        }
-
-        await RemovalArrivesAsync(Serving.First(), Serving.Last());
     }
 
     /// <summary>The instances take turns to change the price, ten times a second, and all of them read it.</summary>

@@ -12,6 +12,7 @@ internal sealed class MemberProcess : IAsyncDisposable
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
+    private readonly Folder _home = new();
     private readonly Process _process;
     private readonly Task _reading;
     private readonly SemaphoreSlim _asking = new(1);
@@ -22,12 +23,10 @@ internal sealed class MemberProcess : IAsyncDisposable
     /// <param name="arguments">Those of its command <c>member</c>.</param>
     public MemberProcess(ReleasedProgram program, params IEnumerable<string> arguments)
     {
-        var start = new ProcessStartInfo("dotnet", [program.File, "member", .. arguments])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = program.StartInfoOf(_home, ["member", .. arguments]);
+        start.RedirectStandardInput = true;
+        start.RedirectStandardOutput = true;
+        start.RedirectStandardError = true;
         _process = Process.Start(start)!;
         _process.ErrorDataReceived += (_, line) => _errors.Enqueue(line.Data ?? "");
         _process.BeginErrorReadLine();
@@ -90,6 +89,7 @@ internal sealed class MemberProcess : IAsyncDisposable
         await KillAsync();
         _process.Dispose();
         _asking.Dispose();
+        _home.Dispose();
     }
 
     public override string ToString() => $"process {_process.Id} says [{string.Join(" ", _errors)}]";

@@ -2,23 +2,18 @@ using Swim.Host;
 
 namespace Swim.Compatibility.Tests.Mixed;
 
-/// <summary>A process of a release that encrypts and signs, on a network without loss. Members of today join through it.</summary>
+/// <summary>A process of the previous release that encrypts and signs, on a network without loss. Members of today join through it.</summary>
 internal sealed class ReleasedSeed : IAsyncDisposable
 {
     private readonly Folder _folder;
     private readonly SwimKey _key;
 
-    private ReleasedSeed(Folder folder, SwimKey key, Place place, string version)
+    private ReleasedSeed(Folder folder, SwimKey key, Place place)
     {
         _folder = folder;
         _key = key;
         Place = place;
-        Member = new MemberProcess(
-            Release.Of(version).WithOwnLibraries,
-            $"{place.EndPoint}",
-            place.Name,
-            place.KeysPath
-        );
+        Member = new MemberProcess(ReleasedProgram.Previous, $"{place.EndPoint}", place.Name, place.KeysPath);
     }
 
     public Place Place { get; }
@@ -36,17 +31,12 @@ internal sealed class ReleasedSeed : IAsyncDisposable
             Config = SwimConfig.Local() with { SuspectToDownAfter = Deadline.Generous },
         };
 
-    public static async Task<ReleasedSeed> StartAsync(string version)
+    public static async Task<ReleasedSeed> StartAsync()
     {
         var folder = new Folder();
         var key = SwimKey.Create();
         await File.WriteAllTextAsync(folder["keys"], key.Reveal(), Deadline.Token);
-        var seed = new ReleasedSeed(
-            folder,
-            key,
-            await Place.CreateAsync(1, folder["keys"], loss: 0),
-            version
-        );
+        var seed = new ReleasedSeed(folder, key, await Place.CreateAsync(1, folder["keys"], loss: 0));
 
         try
         {

@@ -117,11 +117,11 @@ internal sealed class RollingCluster : IAsyncDisposable
         await UntilAsync(views => Disagreement(views, isExact: true));
         _lastViews.AddRange(await LookAsync());
 
-        // Otherwise the cluster would not have tested every release.
+        // Otherwise the cluster would not have tested both releases.
         Assert.Equal(ReleasedProgram.All.Count, _lastViews.DistinctBy(view => view.Release).Count());
 
         // A released member that hears of a refutation before the refuter's public key passes it on without its signature, which others
-        // count as forged. SigningBesideReleasesTests shows that the releases accept each other's signatures.
+        // count as forged. HandoverUpgradeTests shows that the releases accept each other's signatures.
         var unreadable = Refusals.Unreadable.Except([nameof(SwimError.Forged)]).ToHashSet();
         Offenders.AssertNone(
             _lastViews.SelectMany(view =>

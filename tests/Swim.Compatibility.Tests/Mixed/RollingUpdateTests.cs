@@ -4,26 +4,22 @@ namespace Swim.Compatibility.Tests.Mixed;
 [Collection(nameof(MixedClusters))]
 public sealed class RollingUpdateTests
 {
-    private static readonly ReleasedProgram[] Old =
-    [
-        .. Release.Mixed.Select(release => release.WithOwnLibraries),
-    ];
+    private const int Members = 5;
+
+    private static readonly ReleasedProgram Old = ReleasedProgram.Previous;
     private static readonly ReleasedProgram New = ReleasedProgram.Today;
 
     [Fact]
     public async Task A_rolling_update_and_the_way_back_lose_no_member_event_state_or_answer()
     {
         await using var cluster = new RollingCluster();
-
-        // The releases take turns, so that each still has a member when the first two are updated.
-        var count = Math.Max(5, Old.Length + 2);
-        await cluster.StartAsync([.. Enumerable.Range(0, count).Select(index => Old[index % Old.Length])]);
+        await cluster.StartAsync([.. Enumerable.Repeat(Old, Members)]);
         await cluster.RestartAsync(1, New);
         await cluster.RestartAsync(2, New);
 
         await Task.WhenAll(cluster.RotateAsync(1), TalkAsync(cluster, "mixed"));
 
-        for (var number = 3; number <= count; number++)
+        for (var number = 3; number <= Members; number++)
         {
             await cluster.RestartAsync(number, New);
         }
@@ -31,9 +27,9 @@ public sealed class RollingUpdateTests
         await cluster.SayAsync("updated");
 
         await cluster.KillAsync(5);
-        await cluster.RestartAsync(1, Old[^1]);
+        await cluster.RestartAsync(1, Old);
         await cluster.LeaveAsync(4);
-        await cluster.RestartAsync(2, Old[0]);
+        await cluster.RestartAsync(2, Old);
         await TalkAsync(cluster, "back");
         await cluster.AgreeAsync();
         await cluster.CompareOwnersAsync("Rendezvous");

@@ -10,7 +10,7 @@ namespace Swim.Compatibility.Tests.Mixed;
 /// <param name="Url">The address of its web server.</param>
 internal sealed record Shop(
     string Name,
-    ShopProgram Program,
+    ReleasedProgram Program,
     MemberProcess Process,
     IPEndPoint Address,
     Uri Url
@@ -128,26 +128,3 @@ internal sealed record Shop(
 
 /// <summary>The cookie of a user, with the id of the key that protects it.</summary>
 internal sealed record Login(string User, string Cookie, Guid Key);
-
-/// <summary>The shop of a release, with that release's libraries or with today's.</summary>
-internal sealed record ShopProgram(Release Release, bool IsUpdated = false)
-{
-    /// <summary>The shop of each release with its own libraries, the oldest first, and then the newest shop with today's.</summary>
-    public static IReadOnlyList<ShopProgram> All { get; } =
-    [.. Release.Mixed.Select(release => new ShopProgram(release)), new(Release.All[^1], IsUpdated: true)];
-
-    public ReleasedProgram Program => IsUpdated ? Release.WithLibrariesOfToday : Release.WithOwnLibraries;
-
-    public bool HasSchedulesAndCaches => Release.From(Release.V459).Contains(Release);
-
-    public bool HasMessagesAndWeb => Release.From(Release.V698).Contains(Release);
-
-    /// <summary>Whether this program has keyed workers, the witness, a rate limit, presence and affinity.</summary>
-    public bool HasWorkersAndLimits => Release.From(Release.V887).Contains(Release);
-
-    /// <summary>Whether this program watches and hands over flags in the shared state, and forwards the carried features of connections.</summary>
-    public bool HasWatchesAndMarks => Release.From(Release.V1233).Contains(Release);
-
-    /// <summary>Whether this program carries the invalidations of its own cache.</summary>
-    public bool HasOwnCache => Release.From(Release.V1502).Contains(Release);
-}

@@ -1,12 +1,13 @@
 namespace Swim.Compatibility.Tests.Mixed;
 
-/// <summary>Processes of the shop in one encrypted cluster, and the runs of their jobs and workers.</summary>
-internal sealed class ShopCluster : IAsyncDisposable
+/// <summary>Processes of the shop in one cluster, and the runs of their jobs and workers.</summary>
+/// <param name="hasKey">Whether each instance gets the cluster's key.</param>
+internal sealed class ShopCluster(bool hasKey = true) : IAsyncDisposable
 {
     private static readonly string[] Tenants = ["north", "south", "east", "west"];
 
     private readonly Folder _folder = new();
-    private readonly SwimKey _key = SwimKey.Create();
+    private readonly string[] _keySettings = hasKey ? [$"Swim:Keys:0={SwimKey.Create().Reveal()}"] : [];
     private readonly List<MemberProcess> _started = [];
     private readonly List<Shop> _serving = [];
     private readonly List<Run> _runsOfStopped = [];
@@ -14,27 +15,21 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <summary>The instances that run, the oldest first.</summary>
     public IReadOnlyList<Shop> Serving => _serving;
 
-    /// <summary>The running instances that have keyed workers, the witness, a rate limit, presence and affinity.</summary>
-    public List<Shop> WithWorkersAndLimits => _serving.FindAll(shop => shop.Program.HasWorkersAndLimits);
-
-    /// <summary>The running instances that watch and hand over flags, and forward the carried features of connections.</summary>
-    public List<Shop> WithWatchesAndMarks => _serving.FindAll(shop => shop.Program.HasWatchesAndMarks);
-
-    public List<Shop> WithOwnCache => _serving.FindAll(shop => shop.Program.HasOwnCache);
-
     /// <summary>Starts an instance, which has joined when this returns.</summary>
     /// <param name="program">The program of the instance.</param>
     /// <param name="settings">Settings that replace the usual ones, each as <c>KEY=VALUE</c>.</param>
-    public async Task<Shop> AddAsync(ShopProgram program, params string[] settings)
+    public async Task<Shop> AddAsync(ReleasedProgram program, params string[] settings)
     {
-        var name = $"{program.Program.Libraries}-{_started.Count}";
-        var joining = _serving is [.., var seed] ? JoiningSettings(program, seed) : [];
+        var name = $"{program.Libraries}-{_started.Count}";
+        string[] joining = _serving is [.., var seed]
+            ? [$"Swim:Seeds:0={seed.Address}", $"Swim:JoinTimeout={Deadline.Generous}"]
+            : ["Swim:AcknowledgedChecks=no-seeds"];
         var process = new MemberProcess(
-            program.Program,
+            program,
             [
                 "shop",
                 $"Swim:Name={name}",
-                $"Swim:Keys:0={_key.Reveal()}",
+                .. _keySettings,
                 "SettleTime=00:00:02",
                 $"LastRunFile={_folder[name]}",
                 $"WitnessFile={_folder["witness.sqlite"]}",
@@ -63,18 +58,14 @@ internal sealed class ShopCluster : IAsyncDisposable
     public Task JobsRunAsync()
     {
         var since = DateTimeOffset.UtcNow;
-
-        // An instance of the first release has no scheduled job, and the others may leave that job to it.
-        var needsReport = _serving.TrueForAll(shop => shop.Program.HasSchedulesAndCaches);
-        var workers = WithWorkersAndLimits.Count > 0 ? Tenants.Select(key => $"Tenant {key}") : [];
-        string[] lasting = ["Watch", .. workers];
+        string[] lasting = ["Watch", .. Tenants.Select(key => $"Tenant {key}")];
 
         return Deadline.PollAsync(
             async () =>
             {
                 var runs = (await Task.WhenAll(_serving.Select(RunsAsync))).SelectMany(own => own).ToList();
                 return lasting.All(job => runs.Exists(run => run.Job == job && run.Ended is null))
-                    && (!needsReport || runs.Exists(run => run.Job == "Report" && run.Began > since));
+                    && runs.Exists(run => run.Job == "Report" && run.Began > since);
             },
             () => $"the jobs run at one of {string.Join(", ", _serving)}",
             MemberProcess.LookPause
@@ -112,14 +103,6 @@ internal sealed class ShopCluster : IAsyncDisposable
     {
         await Task.WhenAll(_started.Select(process => process.DisposeAsync().AsTask()));
         _folder.Dispose();
-    }
-
-    private static string[] JoiningSettings(ShopProgram program, Shop seed)
-    {
-        string[] settings = [$"Swim:Seeds:0={seed.Address}", $"Swim:JoinTimeout={Deadline.Generous}"];
-
-        // The first release starts its job after SettleTime even while it is still joining, unless the job needs a second member.
-        return program.Release.Version == Release.V297 ? [.. settings, "MinimumMembers=2"] : settings;
     }
 
     private static async Task<IEnumerable<Run>> RunsAsync(Shop shop) =>

@@ -46,6 +46,21 @@ internal static class StateChecks
         }
     }
 
+    /// <summary>Checks that each user is still logged in. No request is repeated, because a user who is anonymous once has been logged out.</summary>
+    public static async Task AllAreLoggedInAsync(IReadOnlyList<Login> logins, IReadOnlyList<Shop> shops)
+    {
+        foreach (var shop in shops)
+        {
+            foreach (var login in logins)
+            {
+                Assert.True(
+                    await shop.UserOfAsync(login) == login.User,
+                    $"{login.User} is logged out at {shop}"
+                );
+            }
+        }
+    }
+
     /// <summary>Connects a user to an instance. The user stays in the lobby until that instance stops.</summary>
     public static Task EnterLobbyAsync(Shop shop) => shop.AskAsync($"enter guest-of-{shop.Name} lobby idle");
 

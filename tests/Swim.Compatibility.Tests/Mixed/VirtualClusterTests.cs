@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Swim.Compatibility.Tests.Mixed;
 
-/// <summary>Members of all releases and of today in one cluster, in virtual time.</summary>
+/// <summary>Members of the previous release and of today in one cluster, in virtual time.</summary>
 [Collection(nameof(MixedClusters))]
 public sealed class VirtualClusterTests
 {
     [Fact]
-    public void Members_of_all_releases_agree_once_the_faults_are_over_and_read_every_packet() =>
+    public void Members_of_both_releases_agree_once_the_faults_are_over_and_read_every_packet() =>
         AssertNoneFails(100, cluster => cluster.Run());
 
     [Fact]

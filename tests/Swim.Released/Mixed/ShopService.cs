@@ -6,8 +6,7 @@ using Swim.Partitioning;
 namespace Swim.Released.Mixed;
 
 /// <summary>
-/// A web application that uses all that its release has. It is driven by lines, like <see cref="DrivenMember"/>. The folder of each later
-/// release has the part with the features and commands that came with it.
+/// A web application that uses all features. It is driven by lines, like <see cref="DrivenMember"/>.
 /// </summary>
 /// <param name="settings">Those of Swim, and those that <c>ShopCluster</c> gives for its jobs, workers, witness and rate limit.</param>
 internal sealed partial class ShopService(IConfiguration settings)
@@ -27,9 +26,7 @@ internal sealed partial class ShopService(IConfiguration settings)
     /// <param name="arguments">The settings, each as <c>KEY=VALUE</c>.</param>
     public static async Task<int> RunAsync(string[] arguments)
     {
-        // The assembly of each release has its own name, which would keep their logins, hubs and forwarded requests apart.
         var builder = WebApplication.CreateSlimBuilder([
-            "ApplicationName=Shop",
             "Urls=http://127.0.0.1:0",
             "Swim:Bind=127.0.0.1:0",
             "Swim:Preset=Local",
@@ -59,25 +56,6 @@ internal sealed partial class ShopService(IConfiguration settings)
         }
     }
 
-    /// <summary>Without a name, the programs of two releases would have different jobs, because their assemblies differ.</summary>
-    static partial void NameJob(ClusterJobOptions options, string name);
-
-    partial void AddSchedulesAndCaches(ISwimBuilder swim);
-
-    partial void AddMessagesAndWeb(ISwimBuilder swim);
-
-    partial void AddWorkersAndLimits(ISwimBuilder swim);
-
-    partial void AddWatchesAndMarks(ISwimBuilder swim);
-
-    partial void AddOwnCache(ISwimBuilder swim);
-
-    partial void MapWeb(WebApplication app);
-
-    partial void MapSessionsAndDashboard(WebApplication app);
-
-    partial void MapMarks(WebApplication app);
-
     private WebApplication Build(WebApplicationBuilder builder)
     {
         // The standard output is for replies. A test that fails shows the standard error.
@@ -106,12 +84,7 @@ internal sealed partial class ShopService(IConfiguration settings)
     private void ConfigureJob(ClusterJobOptions options, string name)
     {
         options.SettleTime = SettleTime;
-        NameJob(options, name);
-
-        if (settings.GetValue<int?>("MinimumMembers") is { } minimum)
-        {
-            options.MinimumMembers = minimum;
-        }
+        options.Name = name;
     }
 
     private void AddCommands()
@@ -168,7 +141,7 @@ internal sealed partial class ShopService(IConfiguration settings)
         }
     }
 
-    /// <summary>The only kind of job that the first release has: it runs until it is cancelled.</summary>
+    /// <summary>A job that runs until it is cancelled.</summary>
     private sealed class Watch : IClusterJob
     {
         public Task RunAsync(CancellationToken cancellationToken) =>

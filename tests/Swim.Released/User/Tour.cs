@@ -1,38 +1,41 @@
 namespace Swim.Released.User;
 
 /// <summary>
-/// Uses each public type that programs are built on, and prints what came of it: the same with the libraries of every release.
+/// Uses each public type that programs are built on, and prints what came of it. The output is the same with the libraries of the
+/// previous release and with today's.
 /// </summary>
 internal static class Tour
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    /// <summary>The setting with which a service runs on loopback without a key, without seeds, and with an open dashboard.</summary>
+    public const string Acknowledged = "Swim:AcknowledgedChecks=no-key,no-seeds,open-dashboard";
 
-    /// <summary>
-    /// The parts that use what a release has added, by their names. Each is in the folder of its release and registers itself, because
-    /// the program of an earlier release is compiled without it.
-    /// </summary>
-    public static SortedDictionary<string, Func<CancellationToken, Task>> Additions { get; } = [];
+    private static readonly TimeSpan LimitOfPart = TimeSpan.FromSeconds(60);
+
+    private static readonly Func<CancellationToken, Task>[] Parts =
+    [
+        RunningMembers.RunAsync,
+        Services.RunAsync,
+        CacheTour.RunAsync,
+        FailoverTour.RunAsync,
+        InvalidationTour.RunAsync,
+        OptionTour.RunAsync,
+        WatchTour.RunAsync,
+        WebTour.RunAsync,
+        WorkerTour.RunAsync,
+    ];
 
     public static async Task<int> RunAsync()
     {
-        using var deadline = new CancellationTokenSource(Limit);
         ByHand.Run();
-        await RunningMembers.RunAsync(deadline.Token);
-        await Services.RunAsync(deadline.Token);
 
-        foreach (var name in Additions.Keys)
+        foreach (var part in Parts)
         {
-            await RunAdditionAsync(name);
+            using var deadline = new CancellationTokenSource(LimitOfPart);
+            await part(deadline.Token);
         }
 
         Say("the tour is over", true);
         return 0;
-    }
-
-    public static async Task RunAdditionAsync(string name)
-    {
-        using var deadline = new CancellationTokenSource(Limit);
-        await Additions[name](deadline.Token);
     }
 
     public static void Say(string what, object? value) => Console.WriteLine($"{what}: {value}");
