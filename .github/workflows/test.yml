@@ -21,9 +21,10 @@ on:
 permissions:
   contents: read
 
-# A new commit of a pull request cancels the run for the previous one.
+# A new commit of a pull request cancels the run for the previous one. A group keeps only one waiting run, so the full run before
+# a release has a group of its own, in which no push can replace it.
 concurrency:
-  group: test-${{ github.ref }}
+  group: test-${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 env:
