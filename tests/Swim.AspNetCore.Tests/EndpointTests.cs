@@ -154,7 +154,12 @@ public sealed class EndpointTests : TwoMembers
     [Fact]
     public async Task Another_site_cannot_make_a_member_leave()
     {
-        await using var server = await DashboardServer.StartAsync(Nodes[0], new() { AllowControl = true });
+        // With the token, so that the requests pass the check of readers and reach the check of controls.
+        await using var server = await DashboardServer.StartAsync(
+            Nodes[0],
+            new() { AllowControl = true, ControlToken = Token }
+        );
+        server.Client.DefaultRequestHeaders.Authorization = new("Bearer", Token);
         var own = $"http://{server.Page.Authority}";
 
         (string, string)[][] refused =
@@ -198,8 +203,9 @@ public sealed class EndpointTests : TwoMembers
     {
         await using var server = await DashboardServer.StartAsync(
             Nodes[0],
-            new() { RequireLoopbackHost = true }
+            new() { RequireLoopbackHost = true, ControlToken = Token }
         );
+        server.Client.DefaultRequestHeaders.Authorization = new("Bearer", Token);
 
         foreach (var path in new[] { "", "members", "app.js" })
         {

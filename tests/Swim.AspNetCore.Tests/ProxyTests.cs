@@ -11,14 +11,15 @@ public sealed class ProxyTests
     [InlineData("shop.example", "", "bearer  " + Token, 200)]
     [InlineData("shop.example:8443", "", "Bearer " + Token, 403)]
     [InlineData("shop.example", "same-site", "Bearer " + Token, 403)]
-    [InlineData("shop.example", "", "Bearer 0123456789ABCDEF", 401)]
-    [InlineData("shop.example", "", "Basic " + Token, 401)]
-    [InlineData("shop.example", "", "Bearer", 401)]
+    [InlineData("shop.example", "", "Bearer 0123456789ABCDEF", 403, true)]
+    [InlineData("shop.example", "", "Basic " + Token, 403, true)]
+    [InlineData("shop.example", "", "Bearer", 403, true)]
     public async Task Only_the_own_page_with_the_token_has_control(
         string host,
         string site,
         string authorization,
-        int status
+        int status,
+        bool asksForToken = false
     )
     {
         await using var node = SwimNode.Start(
@@ -40,7 +41,7 @@ public sealed class ProxyTests
 
         Assert.Equal(status, (int)response.StatusCode);
         Assert.Equal(
-            status == 401 ? "Bearer" : null,
+            asksForToken ? "Bearer" : null,
             response.Response.Headers.WwwAuthenticate.SingleOrDefault()?.Scheme
         );
     }

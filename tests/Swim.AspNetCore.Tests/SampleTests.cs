@@ -30,7 +30,12 @@ public sealed class SampleTests
     }
 
     private static IEnumerable<string> Arguments() =>
-        ["--Urls=http://127.0.0.1:0", "--Swim:Bind=127.0.0.1:0", "--Swim:Preset=Local"];
+        [
+            "--environment=Development",
+            "--Urls=http://127.0.0.1:0",
+            "--Swim:Bind=127.0.0.1:0",
+            "--Swim:Preset=Local",
+        ];
 
     private static async Task<HttpClient> ClientAsync(SampleProcess sample)
     {

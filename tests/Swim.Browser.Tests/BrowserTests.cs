@@ -108,7 +108,10 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
     public async Task The_page_says_that_it_lost_its_server_and_finds_it_again()
     {
         var place = new IPEndPoint(IPAddress.Loopback, FreePort());
-        var first = await StartAsync(null, "--dashboard", $"{place}");
+
+        // The dashboard is open, because the second agent has another token.
+        string[] options = ["--dashboard", $"{place}", "--acknowledge", "open-dashboard"];
+        var first = await StartAsync(null, options);
         var page = await browser.OpenAsync(first.Url);
         await page.IsLiveAsync();
         await page.MarkAsync();
@@ -117,7 +120,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
         await page.ReadsAsync("#link", "disconnected");
         Assert.Contains("Not connected since", await page.Locator("#notice").InnerTextAsync());
 
-        var again = await StartAsync(null, "--dashboard", $"{place}");
+        var again = await StartAsync(null, options);
         await page.IsLiveAsync();
         await page.ReadsAsync("#identity", again.EndPoint);
         await page.HasAsync("#notice:visible", 0);
@@ -160,6 +163,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
     private static async Task IsReachedAsync(RunningAgent observer, RunningAgent member)
     {
         using var client = new HttpClient { BaseAddress = new Uri(observer.Url) };
+        client.DefaultRequestHeaders.Authorization = new("Bearer", observer.Url.Split("#token=")[1]);
         await Deadline.UntilAsync(
             () =>
                 client
@@ -190,7 +194,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
             "it serves its dashboard",
             entry => entry.Name == "dashboard"
         );
-        return new RunningAgent(process, listening.EndPoint, listening.Line.Text("url")!);
+        return new RunningAgent(process, listening.EndPoint, listening.Line.Text("link")!);
     }
 
     private static int FreePort()

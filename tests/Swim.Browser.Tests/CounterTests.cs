@@ -49,7 +49,7 @@ public sealed class CounterTests(Chromium browser) : PageTests(browser)
         await page.Clock.InstallAsync();
         await page.ReloadAsync();
         await page.IsLiveAsync();
-        await page.EvaluateAsync("() => { EventSource.prototype.close = () => window.gaveUp = true; }");
+        await page.EvaluateAsync("() => { AbortController.prototype.abort = () => window.gaveUp = true; }");
 
         await page.Clock.FastForwardAsync("00:30");
         Assert.False(await page.EvaluateAsync<bool>("window.gaveUp === true"), "it gave up within a period");

@@ -6,14 +6,16 @@ public sealed class HiddenPageTests(Chromium browser) : IClassFixture<Chromium>
 {
     // A browser without windows hides no tab by itself.
     private const string Script = """
-        const sources = [];
-        window.EventSource = class extends EventSource {
-          constructor(url) { super(url); sources.push(this); }
+        const streams = [];
+        const send = window.fetch;
+        window.fetch = (path, request) => {
+          if (path === "stream") streams.push(request.signal);
+          return send(path, request);
         };
         window.streamsIfHidden = (value) => {
           Object.defineProperty(document, "hidden", { value, configurable: true });
           document.dispatchEvent(new Event("visibilitychange"));
-          return sources.filter((source) => source.readyState !== EventSource.CLOSED).length;
+          return streams.filter((signal) => !signal.aborted).length;
         };
         """;
 

@@ -108,7 +108,7 @@ let tests: Test =
             long testCase "a dashboard without these routes is called too old, and another server is not"
             <| fun () ->
                 use agent = new Agent("")
-                use client = new HttpClient(BaseAddress = Uri agent.Url)
+                use client = agent.Connect()
                 use old = serveStatusOnly (client.GetStringAsync("status").Result)
                 use other = serveStatusOnly "{}"
 

@@ -20,6 +20,7 @@ let private tests =
                 SteppingTests.tests
                 MembersTests.tests
                 LoginTests.tests
+                AccessTests.tests
                 SharingTests.tests
                 KeysTests.tests
                 ControlTests.tests
@@ -41,4 +42,8 @@ let private tests =
     )
 
 [<EntryPoint>]
-let main arguments = runTier arguments tests
+let main arguments =
+    // An agent that a test kills leaves the file of its token behind.
+    use data = new Tool.Folder()
+    System.Environment.SetEnvironmentVariable("XDG_DATA_HOME", data.Path)
+    runTier arguments tests

@@ -133,14 +133,11 @@ let tests =
                 Expect.equal printed.Code 1 "refused"
                 Expect.stringStarts printed.Error $"swim: {url} refuses: this dashboard is read-only" "why"
 
-                eventually "the agent warns, in terms of its own options" (fun () ->
-                    agent.Run.Errors
-                    |> List.exists _.Contains("Unless that is meant, type --dashboard 127.0.0.1:"))
-
             long testCase "with SWIM_CONTROL_TOKEN an agent can be controlled from anywhere, by who has it"
             <| fun () ->
                 let token = "correct-horse-battery"
                 use agent = new Agent("--dashboard 0.0.0.0:0", token)
+                Expect.equal agent.Link agent.Url "the token of the environment is not printed"
                 let url = agent.Url.Replace("0.0.0.0", "127.0.0.1")
                 let printed = Tool.run $"leave --agent {url}"
                 Expect.equal printed.Code 1 "refused"

@@ -4,7 +4,6 @@ module Swim.Cli.Tests.SurroundingsTests
 open System
 open System.IO
 open System.Net
-open System.Net.Http
 open System.Net.Sockets
 open System.Text.Json.Nodes
 open Expecto
@@ -46,7 +45,7 @@ let private all: Test list =
             let joinedAt = seconds ()
             eventually "three seconds have passed" (fun () -> seconds () >= joinedAt + 3)
             eventually "the server starts without a client" hasServer
-            use client = new HttpClient(BaseAddress = Uri agent.Url)
+            use client = agent.Connect()
             let counters = JsonNode.Parse(client.GetStringAsync("counters").Result) |> nonNull
             Expect.isGreaterThan (counters.AsArray().Count) 1 "the counters of earlier seconds"
             Expect.stringContains (client.GetStringAsync("events").Result) other.Identity "the earlier join"

@@ -144,23 +144,36 @@ type Run(words: string, ?token: string, ?shell: string) =
             proc.Dispose()
 
 /// A running `swim agent` with its dashboard.
-type Agent(words: string, ?token: string) =
+type Agent(words: string, ?token: string, ?shell: string) =
     // Not the usual port, at which another agent may answer once this one has ended.
     let words = if words.Contains "--dashboard" then words else $"{words} --dashboard 0"
-    let run = new Run($"agent --bind 127.0.0.1:0 --config local {words}", ?token = token)
+
+    let run =
+        new Run($"agent --bind 127.0.0.1:0 --config local {words}", ?token = token, ?shell = shell)
+
     let word index (line: string) = line.Split(' ')[index]
     let identity = run.Until("that it listens", (fun line -> word 1 line = "listening")) |> word 2
-    let url = run.Until("its dashboard", (fun line -> word 1 line = "dashboard")) |> word 2
+    let link = run.Until("its dashboard", (fun line -> word 1 line = "dashboard")) |> word 2
 
     member _.Run = run
     member _.Identity = identity
     member _.EndPoint = identity.Split('#')[0]
-    member _.Url = url
+    member _.Link = link
+    member _.Url = link.Split('#')[0]
+
+    /// The token that the agent has made.
+    member _.Token = link.Split("#token=")[1]
+
+    /// A client of the dashboard that has the token.
+    member agent.Connect() : HttpClient =
+        let client = new HttpClient(BaseAddress = Uri agent.Url)
+        client.DefaultRequestHeaders.Add("Authorization", $"Bearer {agent.Token}")
+        client
 
     /// Waits until the other answered a probe. One that is killed before looks like one that cannot be reached.
     /// Only the address counts, because over foca's wire a member that was falsely declared Down returns with another identity.
-    member _.Reaches(other: Agent) : unit =
-        use client = new HttpClient(BaseAddress = Uri url)
+    member agent.Reaches(other: Agent) : unit =
+        use client = agent.Connect()
 
         eventually "a probe is answered" (fun () ->
             use probes = JsonDocument.Parse(client.GetStringAsync("probes").Result)

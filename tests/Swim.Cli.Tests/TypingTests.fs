@@ -66,7 +66,12 @@ let private agents =
         <| fun () ->
             let builder =
                 WebApplication.CreateSlimBuilder
-                    [| "--Urls=http://127.0.0.1:0"; "--Swim:Bind=127.0.0.1:0"; "--Swim:Name=shop" |]
+                    [|
+                        "--environment=Development"
+                        "--Urls=http://127.0.0.1:0"
+                        "--Swim:Bind=127.0.0.1:0"
+                        "--Swim:Name=shop"
+                    |]
 
             builder.Logging.ClearProviders() |> ignore
             builder.Services.AddSwim() |> ignore

@@ -117,6 +117,12 @@ let tests =
 
                 Expect.equal (Seq.length marks) (printed.Lines.Length - 2) "a mark for each step"
 
+                if not (System.OperatingSystem.IsWindows()) then
+                    Expect.equal
+                        (System.IO.File.GetUnixFileMode plot)
+                        (System.IO.UnixFileMode.UserRead ||| System.IO.UnixFileMode.UserWrite)
+                        "the picture names members, so it is private"
+
             Tool.testInFolder "all that is noticed of a known member tells that it had answered before"
             <| fun folder ->
                 let noticed =

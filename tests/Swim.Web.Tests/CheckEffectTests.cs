@@ -3,8 +3,6 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Hosting;
@@ -18,7 +16,7 @@ public sealed class CheckEffectTests
 {
     [Theory]
     [InlineData("cookies", "login-keys-local")]
-    [InlineData("sessions", "open-dashboard")]
+    [InlineData("sessions", "no-affinity")]
     [InlineData("policies", "login-keys-local")]
     public async Task The_start_creates_the_same_options_services_and_endpoints_with_and_without_the_checks(
         string application,
@@ -61,13 +59,6 @@ public sealed class CheckEffectTests
         // The assembly of the tests gives some cookies their own keys, which would silence the check of logins.
         host.Services.GetRequiredService<IHostEnvironment>().ApplicationName = "Shop";
 
-        // Callbacks run in reverse order, so the checks see this address. The server itself listens only on loopback.
-        var server = host.Services.GetRequiredService<IServer>().Features;
-        host.App.Lifetime.ApplicationStarted.Register(() =>
-            server.Set<IServerAddressesFeature>(
-                new ServerAddressesFeature { Addresses = { "http://0.0.0.0:80" } }
-            )
-        );
         await host.StartedAsync();
 
         var advice = host.Services.GetMemberContext("").Checks.ReadAdvice().Select(one => one.Id);

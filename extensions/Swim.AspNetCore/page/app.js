@@ -2,7 +2,6 @@
 
 import { drawAlarms } from "./alarms.js";
 import { ClusterPage } from "./cluster.js";
-import { control } from "./control.js";
 import { FeaturePage } from "./feature.js";
 import { FeatureList } from "./features.js";
 import { Link } from "./link.js";
@@ -10,6 +9,7 @@ import { MemberPage } from "./member.js";
 import { Members } from "./members.js";
 import { Probes, Rates } from "./plots.js";
 import { follow, linkTo } from "./route.js";
+import { control } from "./server.js";
 import { Timeline, sentence } from "./timeline.js";
 import { Trouble, causesOf, symptomKinds } from "./trouble.js";
 import { find, printable, timeOfDay, write, zoneAt } from "./words.js";

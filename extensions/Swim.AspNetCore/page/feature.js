@@ -1,9 +1,9 @@
 // The page of one feature, such as jobs: its troubles, its search field, its tables and their actions.
 
 import { distance, memberLinks, styleOf } from "./cells.js";
-import { control } from "./control.js";
 import { Polling } from "./polling.js";
 import { linkToPage } from "./route.js";
+import { control, send } from "./server.js";
 import { drawTable, keyOfAction } from "./tables.js";
 import { countOf, fill, find, make, printable, write } from "./words.js";
 
@@ -155,7 +155,7 @@ export class FeaturePage {
     const path = `pages/${name}?brief=true&find=${encodeURIComponent(part("find").value)}`;
 
     try {
-      const content = await jsonOf(await (this.#isRevealed ? control(path) : fetch(path)));
+      const content = await jsonOf(await (this.#isRevealed ? control(path) : send(path)));
       if (!isWanted()) return;
       this.#content = content;
       this.#problem = "";

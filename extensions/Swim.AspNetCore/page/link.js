@@ -1,10 +1,12 @@
 // The stream of snapshots and updates: connects, notices silence, and connects again.
 
+import { send } from "./server.js";
+
 const shortestWait = 500;
 const longestWait = 8_000;
 
 export class Link {
-  #source = null;
+  #connection = null;
   #wait = shortestWait;
   #silence = 0;
   #retry = 0;
@@ -23,18 +25,24 @@ export class Link {
     // Over HTTP/1.1 all tabs share six connections to a server. A new stream begins with a snapshot, so the page catches up.
     if (document.hidden) return;
 
-    const source = new EventSource("stream");
-    this.#source = source;
+    this.#connection = new AbortController();
     this.#expect();
+    this.#follow(this.#connection.signal);
+  }
 
-    for (const name of ["snapshot", "update"])
-      source.addEventListener(name, (message) => {
-        this.#wait = shortestWait;
-        this.#expect();
-        this.handle(name, JSON.parse(message.data));
-      });
+  /** @param {AbortSignal} signal */
+  async #follow(signal) {
+    // The reader may take any time to enter the token.
+    const onAsking = () => clearTimeout(this.#silence);
 
-    source.addEventListener("error", () => this.#again());
+    for await (const { name, data } of eventsOf(send("stream", { signal }, onAsking))) {
+      if (signal.aborted) return;
+      this.#wait = shortestWait;
+      this.#expect();
+      this.handle(name, JSON.parse(data));
+    }
+
+    if (!signal.aborted) this.#again();
   }
 
   /** The longest silence, in milliseconds, that is no loss of the connection. */
@@ -49,16 +57,39 @@ export class Link {
   }
 
   #close() {
-    this.#source?.close();
+    this.#connection?.abort();
     clearTimeout(this.#silence);
     clearTimeout(this.#retry);
   }
 
-  // By hand, for the browser gives up when the server answers with an error, as it does while it starts.
   #again() {
     this.#close();
     this.lost();
     this.#retry = setTimeout(() => this.open(), this.#wait);
     this.#wait = Math.min(longestWait, this.#wait * 2);
+  }
+}
+
+/**
+ * Reads server-sent events until the stream ends or breaks. EventSource would do that too, but it cannot send the token.
+ * @param {Promise<Response>} responding
+ * @returns {AsyncGenerator<{ name: string, data: string }>}
+ */
+async function* eventsOf(responding) {
+  const response = await responding.catch(() => null);
+  if (!response?.ok || !response.body) return;
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+
+  for (;;) {
+    const { value } = await reader.read().catch(() => ({ value: undefined }));
+    if (value === undefined) return;
+    const events = (rest + value).split("\n\n");
+    rest = events.pop() ?? "";
+
+    for (const event of events) {
+      const [, name, data] = /^event: (\w+)\ndata: (.*)$/s.exec(event) ?? [];
+      if (name) yield { name, data };
+    }
   }
 }

@@ -26,4 +26,15 @@ internal static class Answer
     /// <summary>Answers with an error, which says what is wrong and what would be right.</summary>
     public static Task ErrorAsync(HttpContext context, int status, string error) =>
         JsonAsync(context, status, new ErrorView(error), DashboardJson.Default.ErrorView);
+
+    public static Task RefuseAsync(HttpContext context, Refusal refusal)
+    {
+        // The page tells by this header that it must ask for the token, and not for a login.
+        if (refusal.AsksForToken)
+        {
+            context.Response.Headers.WWWAuthenticate = "Bearer realm=\"swim\"";
+        }
+
+        return ErrorAsync(context, refusal.Status, refusal.Error);
+    }
 }

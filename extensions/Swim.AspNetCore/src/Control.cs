@@ -7,44 +7,40 @@ using Swim.Host;
 namespace Swim.AspNetCore;
 
 /// <summary>What a dashboard can make its member do, if its host allows that.</summary>
-internal sealed class Control(SwimDashboardOptions options, TimeProvider clock)
+internal static class Control
 {
     // A query blocks a connection for as long.
     private const int MaxSeconds = 60;
 
-    private readonly WrongTokens _wrongTokens = new(clock);
-
-    /// <summary>Runs a handler if the request is permitted, and answers what went wrong.</summary>
-    public async Task HandleAsync(
+    /// <summary>Runs a handler, and answers what went wrong.</summary>
+    public static async Task HandleAsync(
         HttpContext context,
         ISwimCluster cluster,
         Func<HttpContext, ISwimCluster, Task> handle
     )
     {
-        var (status, error) = Refusal(context.Request);
+        int status;
+        string error;
 
-        if (error is null)
+        try
         {
-            try
-            {
-                await handle(context, cluster).ConfigureAwait(false);
-                return;
-            }
-            catch (ObjectDisposedException)
-            {
-                (status, error) = (StatusCodes.Status503ServiceUnavailable, Answer.Ended);
-            }
-            catch (Exception exception)
-                when (exception is SwimException or InvalidOperationException or NotSupportedException)
-            {
-                (status, error) = (StatusCodes.Status409Conflict, exception.Message);
-            }
-            catch (ArgumentException exception)
-            {
-                // Without the name of the parameter that .NET appends.
-                var sentence = exception.Message.Split(" (Parameter '")[0];
-                (status, error) = (StatusCodes.Status400BadRequest, sentence);
-            }
+            await handle(context, cluster).ConfigureAwait(false);
+            return;
+        }
+        catch (ObjectDisposedException)
+        {
+            (status, error) = (StatusCodes.Status503ServiceUnavailable, Answer.Ended);
+        }
+        catch (Exception exception)
+            when (exception is SwimException or InvalidOperationException or NotSupportedException)
+        {
+            (status, error) = (StatusCodes.Status409Conflict, exception.Message);
+        }
+        catch (ArgumentException exception)
+        {
+            // Without the name of the parameter that .NET appends.
+            var sentence = exception.Message.Split(" (Parameter '")[0];
+            (status, error) = (StatusCodes.Status400BadRequest, sentence);
         }
 
         await Answer.ErrorAsync(context, status, error).ConfigureAwait(false);
@@ -127,54 +123,6 @@ internal sealed class Control(SwimDashboardOptions options, TimeProvider clock)
                 DashboardJson.Default.IReadOnlyListAnswerView
             )
             .ConfigureAwait(false);
-    }
-
-    private (int Status, string? Error) Refusal(HttpRequest request)
-    {
-        if (!options.AllowControl)
-        {
-            return (
-                StatusCodes.Status403Forbidden,
-                "this dashboard is read-only; its host allows control with SwimDashboardOptions.AllowControl"
-            );
-        }
-
-        if (!Protection.IsOwnRequest(request))
-        {
-            return (
-                StatusCodes.Status403Forbidden,
-                $"only the dashboard's own page and tools may do this; send the header {Protection.ControlHeader}: 1, "
-                    + "and no Origin of another site; a proxy without TLS must pass on the header Host"
-            );
-        }
-
-        return options.ControlToken is { } token ? RefusalOf(request, token) : default;
-    }
-
-    private (int Status, string? Error) RefusalOf(HttpRequest request, string token)
-    {
-        var address = request.HttpContext.Connection.RemoteIpAddress;
-
-        if (_wrongTokens.IsOver(address))
-        {
-            return (
-                StatusCodes.Status429TooManyRequests,
-                "too many wrong control tokens came from this address; try again in a minute"
-            );
-        }
-
-        if (Protection.HasToken(request, token))
-        {
-            return default;
-        }
-
-        _wrongTokens.Add(address);
-        request.HttpContext.Response.Headers.WWWAuthenticate = "Bearer realm=\"swim\"";
-        return (
-            StatusCodes.Status401Unauthorized,
-            "this needs the control token of the dashboard; send the header Authorization: Bearer TOKEN, or set "
-                + "SWIM_CONTROL_TOKEN for the swim command"
-        );
     }
 
     private static KeyValuePair<string, string> Tag(string text) =>

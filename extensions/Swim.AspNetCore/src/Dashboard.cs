@@ -26,7 +26,7 @@ internal sealed class Dashboard
     private readonly Lazy<DashboardMonitor> _monitor;
     private readonly CancellationToken _stopping;
     private readonly EventStreams _streams;
-    private readonly Control _control;
+    private readonly Access _access;
     private readonly Lazy<BeliefGathering> _beliefs;
     private readonly Lazy<Doctor> _doctor;
 
@@ -38,7 +38,6 @@ internal sealed class Dashboard
     {
         var lifetime = services.GetRequiredService<IHostApplicationLifetime>();
         _options = options;
-        _control = new Control(options, ClockOf(services));
         _stopping = lifetime.ApplicationStopping;
         _streams = new EventStreams(options.MaxEventStreams, _stopping);
 
@@ -50,15 +49,26 @@ internal sealed class Dashboard
             new BeliefGathering(_monitor.Value.Cluster, ClockOf(services))
         );
         _doctor = new Lazy<Doctor>(() => new Doctor(_monitor.Value.Cluster, ClockOf(services)));
-        Warning = new OpenDashboardWarning(services, options, () => _monitor.Value.Cluster);
+        var isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
+        _access = new Access(options, isDevelopment, _monitor, ClockOf(services));
 
         // From the beginning, so that the timeline holds what happened before the first browser opened it.
         lifetime.WhenServing(() => _ = _monitor.Value);
     }
 
-    public OpenDashboardWarning Warning { get; }
+    /// <summary>Maps all endpoints into one route group, whose conventions therefore reach all of them.</summary>
+    public IEndpointConventionBuilder Map(IEndpointRouteBuilder application, string pattern)
+    {
+        var group = application.MapGroup("");
+        MapPage(group.MapGroup(pattern));
+        Signpost.Map(group, pattern, handle => Guarded(RouteKind.Data, handle));
 
-    public void Map(IEndpointRouteBuilder endpoints)
+        IEndpointConventionBuilder conventions = group;
+        conventions.Finally(Protection.DisableOutputCache);
+        return conventions;
+    }
+
+    private void MapPage(IEndpointRouteBuilder endpoints)
     {
         GetFile(endpoints, "", PageAssets.SendPageAsync);
 
@@ -172,11 +182,11 @@ internal sealed class Dashboard
         services.GetService<TimeProvider>() ?? TimeProvider.System;
 
     private void Get(IEndpointRouteBuilder endpoints, string path, RequestDelegate handle) =>
-        MapRoute(endpoints, path, [HttpMethods.Get], handle);
+        MapRoute(endpoints, path, [HttpMethods.Get], RouteKind.Data, handle);
 
     // Load balancers and monitors ask for a page with HEAD.
     private void GetFile(IEndpointRouteBuilder endpoints, string path, RequestDelegate handle) =>
-        MapRoute(endpoints, path, [HttpMethods.Get, HttpMethods.Head], handle);
+        MapRoute(endpoints, path, [HttpMethods.Get, HttpMethods.Head], RouteKind.File, handle);
 
     private void Post(
         IEndpointRouteBuilder endpoints,
@@ -187,10 +197,11 @@ internal sealed class Dashboard
             endpoints,
             path,
             [HttpMethods.Post],
+            RouteKind.Control,
             context =>
                 WithMonitorAsync(
                     context,
-                    (_, monitor) => _control.HandleAsync(context, monitor.Cluster, handle)
+                    (_, monitor) => Control.HandleAsync(context, monitor.Cluster, handle)
                 )
         );
 
@@ -198,16 +209,17 @@ internal sealed class Dashboard
         IEndpointRouteBuilder endpoints,
         string path,
         string[] methods,
+        RouteKind kind,
         RequestDelegate handle
     )
     {
         if (EstablishedWords.Contains(path.Split('/')[0]))
         {
-            endpoints.MapMethods(path, methods, Guarded(handle));
+            endpoints.MapMethods(path, methods, Guarded(kind, handle));
         }
         else
         {
-            YieldingRoute.Map(endpoints, path, methods, Guarded(handle));
+            YieldingRoute.Map(endpoints, path, methods, Guarded(kind, handle));
         }
     }
 
@@ -227,22 +239,16 @@ internal sealed class Dashboard
                 )
         );
 
-    private RequestDelegate Guarded(RequestDelegate handle) =>
-        context =>
+    private RequestDelegate Guarded(RouteKind kind, RequestDelegate handle) =>
+        async context =>
         {
             Protection.AddHeaders(context.Response.Headers);
+            Protection.DisableOutputCache(context);
 
-            if (_options.RequireLoopbackHost && !Protection.IsLoopback(context.Request.Host.Host))
-            {
-                return Answer.ErrorAsync(
-                    context,
-                    StatusCodes.Status403Forbidden,
-                    "this dashboard answers only by a loopback name; open it as http://127.0.0.1 or http://localhost"
-                );
-            }
-
-            Warning.Note(context.Request);
-            return handle(context);
+            var answering = await _access.CheckAsync(context, kind).ConfigureAwait(false) is { } refusal
+                ? Answer.RefuseAsync(context, refusal)
+                : handle(context);
+            await answering.ConfigureAwait(false);
         };
 
     private async Task WithMonitorAsync(HttpContext context, Func<HttpContext, DashboardMonitor, Task> handle)

@@ -32,11 +32,11 @@ internal static class Pages
         }
     }
 
-    /// <summary>Answers with a page and its protected values. Only <see cref="Control"/> may call it.</summary>
+    /// <summary>Answers with a page and its protected values. Only a route of the kind <see cref="RouteKind.Control"/> may call it.</summary>
     public static Task RevealAsync(HttpContext context, ISwimCluster cluster) =>
         AnswerAsync(context, cluster, mayControl: true);
 
-    /// <summary>Carries out an action of a page, and answers when it has ended. Only <see cref="Control"/> may call it.</summary>
+    /// <summary>Carries out an action of a page, and answers when it has ended. Only a route of the kind <see cref="RouteKind.Control"/> may call it.</summary>
     public static async Task ActAsync(HttpContext context, ISwimCluster cluster)
     {
         var argument = context.Request.Query["argument"].ToString();

@@ -8,11 +8,15 @@ namespace Swim.AspNetCore;
 /// <summary>Tells the tool at which path a service has its dashboard. What protects the dashboard protects this too.</summary>
 internal static class Signpost
 {
-    public const string Path = ".well-known/swim";
+    private const string Path = ".well-known/swim";
 
     private static int _mapped;
 
-    public static void Map(IEndpointRouteBuilder endpoints, string pattern)
+    public static void Map(
+        IEndpointRouteBuilder endpoints,
+        string pattern,
+        Func<RequestDelegate, RequestDelegate> guard
+    )
     {
         if (pattern.Trim('/') is not { Length: > 0 } path || path.Contains('{'))
         {
@@ -22,8 +26,12 @@ internal static class Signpost
         var answer = Results.Text($"{{\"path\":\"{JsonEncodedText.Encode(path)}/\"}}", "application/json");
 
         // Of several dashboards the first answers.
-        endpoints
-            .MapGet(Path, (RequestDelegate)answer.ExecuteAsync)
-            .WithOrder(Interlocked.Increment(ref _mapped));
+        endpoints.MapGet(Path, guard(SendAsync)).WithOrder(Interlocked.Increment(ref _mapped));
+
+        Task SendAsync(HttpContext context)
+        {
+            context.Response.Headers.CacheControl = "no-store";
+            return answer.ExecuteAsync(context);
+        }
     }
 }

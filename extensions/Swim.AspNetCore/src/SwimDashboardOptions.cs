@@ -5,20 +5,21 @@ namespace Swim.AspNetCore;
 /// </summary>
 public sealed record SwimDashboardOptions
 {
+    internal const int MinTokenLength = 16;
+
     /// <summary>
     /// Whether dashboard users may make the member leave or join a cluster, change its tags and the encryption
     /// keys, remove members, publish events, send queries, run jobs and read the values of the shared state.
-    /// The default is false, because without authorization anyone who can reach the page could do so.
+    /// The default is false.
     /// </summary>
     public bool AllowControl { get; init; }
 
     /// <summary>
-    /// The bearer token, of at least 16 characters, that the operations of <see cref="AllowControl"/>
-    /// require; null for none.
+    /// A random bearer token, of at least 16 characters, that gives access to the dashboard; null for none.
     /// </summary>
     /// <remarks>
-    /// Requests without the header <c>Authorization: Bearer TOKEN</c> get status 401. Use the token on a
-    /// server that has no authorization of its own.
+    /// A request sends it in the header <c>Authorization: Bearer TOKEN</c>, and the page asks for it. If a token is set, the
+    /// operations of <see cref="AllowControl"/> need it even from callers who may read without it.
     /// </remarks>
     public string? ControlToken { get; init; }
 
@@ -27,7 +28,7 @@ public sealed record SwimDashboardOptions
     /// in <c>127.0.0.0/8</c> or <c>[::1]</c>. Others get status 403. The default is false.
     /// </summary>
     /// <remarks>
-    /// This protects a server that listens on loopback without authorization from DNS rebinding, in which a
+    /// This protects an open dashboard that listens on loopback from DNS rebinding, in which a
     /// web site makes its own name resolve to 127.0.0.1.
     /// </remarks>
     public bool RequireLoopbackHost { get; init; }
@@ -50,17 +51,14 @@ public sealed record SwimDashboardOptions
     /// <remarks>These updates also serve as a keep-alive.</remarks>
     public TimeSpan RefreshPeriod { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>What the warning about an open dashboard advises, for a host whose user cannot change its code; null for the usual advice.</summary>
-    internal string? AdviceWhenOpen { get; init; }
-
     /// <summary>Throws if an option is out of bounds.</summary>
     /// <exception cref="ArgumentException">The message names the option and its bounds.</exception>
     internal void Validate()
     {
         Require(
-            ControlToken is null or { Length: >= 16 },
+            ControlToken is null or { Length: >= MinTokenLength },
             nameof(ControlToken),
-            $"at least 16 characters long, but has {ControlToken?.Length}"
+            $"at least {MinTokenLength} characters long, but has {ControlToken?.Length}"
         );
         Require(
             EventCapacity is >= 1 and <= 10_000,

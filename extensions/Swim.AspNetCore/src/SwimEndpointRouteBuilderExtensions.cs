@@ -12,7 +12,8 @@ public static class SwimEndpointRouteBuilderExtensions
 {
     /// <summary>
     /// Maps the dashboard page and its JSON endpoints for the member that is registered as
-    /// <see cref="ISwimCluster"/>. The endpoints require no authorization unless you add it.
+    /// <see cref="ISwimCluster"/>. Outside Development, the dashboard is closed until you require
+    /// authorization or set a <see cref="SwimDashboardOptions.ControlToken"/>.
     /// </summary>
     /// <param name="endpoints">The application to map the dashboard into.</param>
     /// <param name="pattern">The path of the page, such as <c>/swim</c>; the JSON is below it.</param>
@@ -24,8 +25,9 @@ public static class SwimEndpointRouteBuilderExtensions
     /// <remarks>
     /// The JSON routes are below the page, such as <c>GET members</c>, <c>GET stream</c> (server-sent events)
     /// and <c>POST leave</c>. The package's README lists them all. The member is resolved when the application
-    /// has started, and followed until the application stops. If the server listens beyond loopback and the
-    /// dashboard needs no authorization, a warning is logged at startup or at a first request.
+    /// has started, and followed until the application stops. A request passes if the endpoints require
+    /// authorization, if it has the token, if it comes from this machine in Development, or if the member
+    /// acknowledges the check <c>open-dashboard</c>. Others get status 403. A fallback policy does not count.
     /// </remarks>
     public static IEndpointConventionBuilder MapSwim(
         this IEndpointRouteBuilder endpoints,
@@ -72,11 +74,7 @@ public static class SwimEndpointRouteBuilderExtensions
         options ??= new SwimDashboardOptions();
         options.Validate();
 
-        var dashboard = new Dashboard(endpoints.ServiceProvider, resolve, options);
-        var group = endpoints.MapGroup("");
-        dashboard.Map(group.MapGroup(pattern));
-        Signpost.Map(group, pattern);
-        return dashboard.Warning.Register(group, pattern, isInGroup: endpoints is RouteGroupBuilder);
+        return new Dashboard(endpoints.ServiceProvider, resolve, options).Map(endpoints, pattern);
     }
 
     private static ISwimCluster RegisteredMember(IServiceProvider services) =>

@@ -3,7 +3,7 @@ using System.Net;
 namespace Swim.AspNetCore;
 
 /// <summary>
-/// Counts the wrong control tokens of each address. After ten in a minute no token of that address is looked at until the minute
+/// Counts the wrong control tokens of each address. After ten in a minute that address may use no control until the minute
 /// is over. Any thread may use it.
 /// </summary>
 internal sealed class WrongTokens(TimeProvider clock)

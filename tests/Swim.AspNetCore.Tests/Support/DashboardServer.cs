@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Swim.AspNetCore.Tests.Support;
 
-/// <summary>An application on a free port of the loopback address that serves the dashboard of a member.</summary>
+/// <summary>An application in Development, on a free port of the loopback address, that serves the dashboard of a member.</summary>
 internal sealed class DashboardServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -45,7 +45,7 @@ internal sealed class DashboardServer : IAsyncDisposable
         Action<WebApplication>? mapOwnRoutes = null
     )
     {
-        var host = new TestWebHost();
+        var host = new TestWebHost(new WebApplicationOptions { EnvironmentName = "Development" });
         host.Builder.Services.AddSingleton(cluster);
 
         if (clock is not null)

@@ -92,7 +92,14 @@ public sealed class AgentTests
     [Fact]
     public async Task An_agent_at_all_addresses_is_known_by_that_in_the_given_network()
     {
-        await using var agent = AgentProcess.Start("--bind", ":0", "--advertise", "127.0.0.0/8");
+        await using var agent = AgentProcess.Start(
+            "--bind",
+            ":0",
+            "--advertise",
+            "127.0.0.0/8",
+            "--acknowledge",
+            "no-key"
+        );
         var listening = await agent.UntilAsync("it listens", entry => entry.Name == "listening");
         Assert.StartsWith("127.0.0.1:", listening.Identity);
     }

@@ -64,6 +64,7 @@ internal sealed class LoginSite : TestWebHost
 
         // These come last, because each adds Data Protection again.
         Builder.Services.AddAuthentication().AddCookie();
+        Builder.Services.AddAuthorization();
         Builder.Services.AddAntiforgery();
         Map(App, setup);
     }
@@ -175,7 +176,7 @@ internal sealed class LoginSite : TestWebHost
 
         if (setup.UsesSwim)
         {
-            app.MapSwim();
+            app.MapSwim().RequireAuthorization(policy => policy.RequireAssertion(_ => true));
         }
     }
 }

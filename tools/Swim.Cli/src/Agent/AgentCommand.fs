@@ -148,19 +148,19 @@ module AgentCommand =
                 ()
         }
 
-    /// Serves the dashboard at the first of its endpoints that is free, and tells its URL.
+    /// Serves the dashboard at the first of its endpoints that is free, and tells of it.
     let private serve
         (options: Options)
         (node: SwimNode)
         (loggers: ILoggerFactory)
-        (tell: string -> unit)
+        (tell: Dashboard -> unit)
         : Result<Dashboard option, string> =
         let mutable outcome = Ok None
 
         for endPoint in options.Dashboard do
             if not (Result.exists Option.isSome outcome) then
                 let started = Dashboard.Start(endPoint, options.ControlToken, node, loggers)
-                started |> Result.iter (fun dashboard -> tell dashboard.Url)
+                started |> Result.iter tell
                 outcome <- Result.map Some started
 
         outcome
@@ -201,6 +201,7 @@ module AgentCommand =
         task {
             use reload = new Reload()
             let options = Options.read arguments
+            Exposure.check options
             use _errors = StandardStreams.replaceError ()
             use loggers = ErrorLog.factory options.LogLevel
             let keys = options.Keys |> Option.map readKeys
@@ -216,7 +217,8 @@ module AgentCommand =
             use stop = CancellationTokenSource.CreateLinkedTokenSource signal
 
             let attempt () =
-                serve options node loggers (fun url -> lines.WriteLine(output.Dashboard(url, node.Snapshot)))
+                serve options node loggers (fun dashboard ->
+                    lines.WriteLine(output.Dashboard(dashboard.Url, dashboard.Link, node.Snapshot)))
 
             // Scripts read the URL from the second line, so events wait for the first attempt.
             let serving = retry (attempt ()) attempt stop.Token

@@ -4,6 +4,7 @@ open System
 open System.IO
 open System.Net
 open System.Net.Sockets
+open System.Security.Cryptography
 open System.Threading
 open System.Threading.Tasks
 open Microsoft.AspNetCore.Builder
@@ -25,20 +26,23 @@ type private NoLifetime() =
 /// The dashboard of an agent, on a server of its own. The server starts in the background, so that the agent prints its first events
 /// without delay. Meanwhile the system holds the connections of clients, and the monitor already keeps the history.
 [<Sealed>]
-type Dashboard private (listener: Socket, token: string option, node: SwimNode, loggers: ILoggerFactory) =
+type Dashboard private (listener: Socket, givenToken: string option, node: SwimNode, loggers: ILoggerFactory)
+    =
 
     let endPoint: IPEndPoint = nonNull listener.LocalEndPoint :?> IPEndPoint
 
-    /// Clients on this machine may make the member leave; clients elsewhere may only read, unless they have the token.
+    let token: string =
+        givenToken
+        |> Option.defaultWith (fun () -> RandomNumberGenerator.GetHexString(32, lowercase = true))
+
+    /// A dashboard beyond loopback allows control only if its user has chosen the token.
     let options: SwimDashboardOptions =
         let isLocal = IPAddress.IsLoopback endPoint.Address
 
         SwimDashboardOptions(
-            AllowControl = (isLocal || token.IsSome),
-            ControlToken = Option.toObj token,
-            RequireLoopbackHost = isLocal,
-            AdviceWhenOpen =
-                $"Unless that is meant, type --dashboard 127.0.0.1:{endPoint.Port}, and put a proxy with a login in front of it"
+            AllowControl = (isLocal || givenToken.IsSome),
+            ControlToken = token,
+            RequireLoopbackHost = isLocal
         )
 
     let monitor: DashboardMonitor =
@@ -53,7 +57,10 @@ type Dashboard private (listener: Socket, token: string option, node: SwimNode, 
         // tool, may be deleted by now.
         let builder =
             WebApplication.CreateEmptyBuilder(
-                WebApplicationOptions(ContentRootPath = Path.GetPathRoot AppContext.BaseDirectory)
+                WebApplicationOptions(
+                    ContentRootPath = Path.GetPathRoot AppContext.BaseDirectory,
+                    EnvironmentName = Environments.Production
+                )
             )
 
         builder.WebHost
@@ -71,12 +78,23 @@ type Dashboard private (listener: Socket, token: string option, node: SwimNode, 
         app.StartAsync().GetAwaiter().GetResult()
         server <- Some app
 
+    /// Once the port is free, the file of its token may belong to another agent, so this runs before the listener closes, and only once.
+    let deleteToken: Lazy<unit> = lazy (StoredToken.delete endPoint)
+
+    let storeToken () : unit =
+        match StoredToken.save endPoint token with
+        | Ok() -> ()
+        | Error reason ->
+            Prose.printError
+                $"swim: the dashboard's token cannot be stored ({reason}), so commands will not find it; give them the printed link in SWIM_AGENT, or set SWIM_CONTROL_TOKEN for the agent and the commands"
+
     let start () : unit =
         try
             lock stop (fun () ->
                 if not stop.IsCancellationRequested then
                     serve ())
         with error ->
+            deleteToken.Force()
             // Clients are refused, and do not wait for an answer that never comes.
             listener.Dispose()
 
@@ -84,6 +102,9 @@ type Dashboard private (listener: Socket, token: string option, node: SwimNode, 
                 $"swim: the dashboard failed, and the member runs without it: {Fail.reason error}"
 
     do
+        // An agent that was killed has left its file behind.
+        if givenToken.IsSome then StoredToken.delete endPoint else storeToken ()
+
         monitor.FollowAsync stop.Token |> ignore
         monitor.CountAsync stop.Token |> ignore
         Thread(start, IsBackground = true, Name = "Swim dashboard").Start()
@@ -91,13 +112,20 @@ type Dashboard private (listener: Socket, token: string option, node: SwimNode, 
     /// The URL that it is served at.
     member _.Url: string = "http://" + string endPoint + "/"
 
+    /// What opens it in a browser. A token from the environment outlasts the agent, so it stays out of the agent's output.
+    member dashboard.Link: string =
+        if givenToken.IsSome then
+            dashboard.Url
+        else
+            dashboard.Url + AgentAddress.TokenPrefix + token
+
     /// Serves it until disposed, or says why it cannot listen there.
     static member Start
-        (endPoint: IPEndPoint, token: string option, node: SwimNode, loggers: ILoggerFactory)
+        (endPoint: IPEndPoint, givenToken: string option, node: SwimNode, loggers: ILoggerFactory)
         : Result<Dashboard, string> =
         try
             let listener = NodeSockets.Listen(endPoint, SocketType.Stream)
-            Ok(new Dashboard(listener, token, node, loggers))
+            Ok(new Dashboard(listener, givenToken, node, loggers))
         with :? SwimStartException as error ->
             let reason = error.GetBaseException().Message.TrimEnd '.'
 
@@ -107,6 +135,7 @@ type Dashboard private (listener: Socket, token: string option, node: SwimNode, 
     interface IDisposable with
         member _.Dispose() =
             lock stop (fun () -> stop.Cancel())
+            deleteToken.Force()
 
             for app in Option.toList server do
                 // How long the server waits for connected browsers.

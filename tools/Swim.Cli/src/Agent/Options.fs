@@ -15,6 +15,10 @@ open Swim.Host
 type Options =
     {
         Bind: IPEndPoint
+        /// Whether `--bind` is given.
+        HasBind: bool
+        /// Whether the agent has no key, and `no-key` is not acknowledged.
+        MustStayLocal: bool
         Advertise: IPEndPoint option
         /// The interface or network, if `--advertise` names one.
         AdvertiseWithin: string option
@@ -40,6 +44,7 @@ type Options =
         Record: string option
         /// The dashboard is served on the first of these that is free.
         Dashboard: IPEndPoint list
+        /// The token from the environment. Without it the dashboard makes its own.
         ControlToken: string option
         /// How many bytes of recordings to keep.
         RecordMaxBytes: int64 option
@@ -185,6 +190,12 @@ module Options =
             ]
         |> Option.map (fun format -> FocaProtocol.ForNodes(format, ignoresRefutedDowns = true))
 
+    let private acknowledged (arguments: ParseResults<AgentArgument>) : string list =
+        arguments.GetResults AgentArgument.Acknowledge
+        |> List.concat
+        |> List.collect (AddressText.Entries >> List.ofArray)
+        |> List.map (Values.named "--acknowledge" [ for id in ProductionCheck.Ids -> id, id ])
+
     /// What a service would understand, and an agent does not. It may be meant as it is, so the agent starts.
     let doubts (options: Options) : string list =
         let variables =
@@ -204,8 +215,16 @@ module Options =
 
     /// Reads the options; fails with exit code 2 if a value cannot be used.
     let read (arguments: ParseResults<AgentArgument>) : Options =
+        let acknowledged = acknowledged arguments
+
+        let mustStayLocal =
+            not (
+                arguments.Contains AgentArgument.Keys
+                || List.contains ProductionCheck.NoKey.Id acknowledged
+            )
+
         let bind =
-            arguments.GetResult(AgentArgument.Bind, ":7946")
+            arguments.GetResult(AgentArgument.Bind, (if mustStayLocal then "127.0.0.1:7946" else ":7946"))
             |> Values.own "--bind" AddressText.DefaultPort
 
         let advertise, within =
@@ -233,15 +252,14 @@ module Options =
 
         {
             Bind = bind
+            HasBind = arguments.Contains AgentArgument.Bind
+            MustStayLocal = mustStayLocal
             Advertise = advertise
             AdvertiseWithin = within
             Seeds = seeds
             ClusterName = arguments.GetResult(AgentArgument.Cluster, "swim")
             AllowedNetworks = allowedNetworks arguments
-            Acknowledged =
-                arguments.GetResults AgentArgument.Acknowledge
-                |> List.concat
-                |> List.collect (fun ids -> List.ofArray (ids.Split ','))
+            Acknowledged = acknowledged
             Keys = arguments.TryGetResult AgentArgument.Keys |> Option.map keysFile
             Encryption = encryption arguments
             Wire = wire arguments

@@ -15,8 +15,8 @@ open Swim.Host
 type IOutput =
     /// The member listens.
     abstract Listening: endPoint: IPEndPoint * snapshot: SwimSnapshot<NodeIdentity> -> string
-    /// The dashboard is served there.
-    abstract Dashboard: url: string * snapshot: SwimSnapshot<NodeIdentity> -> string
+    /// The dashboard is served at that URL, and a browser opens it by that link.
+    abstract Dashboard: url: string * link: string * snapshot: SwimSnapshot<NodeIdentity> -> string
     /// The node raised an event.
     abstract Event: event: NodeEvent -> string
 
@@ -58,7 +58,7 @@ module Output =
         { new IOutput with
             member _.Listening(endPoint, snapshot) = $"{now ()} listening {snapshot.Identity} on {endPoint}"
 
-            member _.Dashboard(url, _) = $"{now ()} dashboard {url}"
+            member _.Dashboard(_, link, _) = $"{now ()} dashboard {link}"
 
             member _.Event event =
                 match event.Previous with
@@ -97,7 +97,7 @@ module Output =
 
         { new IOutput with
             member _.Listening(endPoint, known) = fit (text.Listening(endPoint, known))
-            member _.Dashboard(url, known) = fit (text.Dashboard(url, known))
+            member _.Dashboard(url, link, known) = fit (text.Dashboard(url, link, known))
             member _.Event event = fit (text.Event event)
             member _.Lost(lines, known) = fit (text.Lost(lines, known))
             member _.Published(published, known) = fit (text.Published(published, known))
@@ -141,8 +141,10 @@ module Output =
             member _.Listening(endPoint, snapshot) =
                 ofSelf "listening" snapshot (fun writer -> writer.WriteString("bound", string endPoint))
 
-            member _.Dashboard(url, snapshot) =
-                ofSelf "dashboard" snapshot (fun writer -> writer.WriteString("url", url))
+            member _.Dashboard(url, link, snapshot) =
+                ofSelf "dashboard" snapshot (fun writer ->
+                    writer.WriteString("url", url)
+                    writer.WriteString("link", link))
 
             member _.Event event =
                 objectOf

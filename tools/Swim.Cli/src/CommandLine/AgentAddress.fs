@@ -10,6 +10,16 @@ module AgentAddress =
     /// Where the first agent of a machine serves its dashboard.
     let usual: IPEndPoint = IPEndPoint(IPAddress.Loopback, 8946)
 
+    /// What stands between the URL and the token in the link that an agent prints. A browser sends no fragment to any server.
+    [<Literal>]
+    let TokenPrefix = "#token="
+
+    /// The token in the link that an agent has printed.
+    let tokenOf (text: string) : string option =
+        match text.Trim().Split TokenPrefix with
+        | [| _; token |] when token <> "" && Seq.forall Char.IsAsciiHexDigit token -> Some token
+        | _ -> None
+
     /// The agent that is meant where `--agent` is not given, if the environment names one.
     let ofEnvironment () : string option =
         Environment.GetEnvironmentVariable "SWIM_AGENT"

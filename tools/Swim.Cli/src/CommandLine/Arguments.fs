@@ -48,8 +48,8 @@ type AgentArgument =
         member this.Usage =
             match this with
             | Bind _ ->
-                "the address to listen on; 0.0.0.0:7946, all IPv4 addresses, if not given. Port 0 takes a free one. Write "
-                + "IPv6 as [::1]:7946"
+                "the address to listen on. If not given, 127.0.0.1:7946, or with --keys or --acknowledge no-key 0.0.0.0:7946, all "
+                + "IPv4 addresses. Port 0 takes a free one. Write IPv6 as [::1]:7946"
             | Advertise _ ->
                 "the address at which other members reach this one, if it is not the one it listens on: behind NAT. Also an interface "
                 + "(eth1) or a network (10.0.2.0/24). If not given, the one from which this machine reaches the seeds"
@@ -63,12 +63,13 @@ type AgentArgument =
                 + "outside them are refused. All addresses if not given"
             | Keys _ ->
                 "a file with the keys of the cluster, one a line, as swim keygen prints them. The member keeps it up to date "
-                + "when the keys change. Without it packets are not encrypted"
+                + "when the keys change. Without it packets are not encrypted, and the member must stay on loopback"
             | Encryption _ ->
                 "what to do with the keys: required, preferred (accept plain packets too) or accepted (send plain ones); "
                 + "required if not given. A running cluster gets encryption in the steps accepted, preferred, required"
             | Acknowledge _ ->
-                "the ids of production checks, such as no-key, whose findings are deliberate and cause no warning"
+                "the ids of production checks whose findings are deliberate: no-key lets other machines reach a member without a key, "
+                + "and open-dashboard lets everyone read the dashboard"
             | Signing _ ->
                 "whether members sign their incarnations, so that no other one can refute or leave in their name: none, optional "
                 + "(believe members that do not) or required; none if not given"
@@ -92,7 +93,8 @@ type AgentArgument =
                 + "--record-max-bytes the file grows without a bound"
             | Dashboard _ ->
                 "the address to serve the dashboard on, a page to open in a browser; if not given 127.0.0.1:8946, or "
-                + "a free port if that is taken. On loopback it can make this member leave, elsewhere it is read-only"
+                + "a free port if that is taken. It needs the token in the printed link, or that in SWIM_CONTROL_TOKEN. "
+                + "Beyond loopback it is read-only unless that variable is set"
             | NoDashboard -> "serve no dashboard"
             | RecordMaxBytes _ ->
                 "how many bytes of recordings to keep, at least 65536: at half of that, FILE is renamed to FILE.1, "

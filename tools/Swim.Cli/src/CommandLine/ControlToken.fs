@@ -2,7 +2,7 @@ namespace Swim.Cli
 
 open System
 
-/// The token that lets `swim leave` and others control an agent from anywhere. It comes from the environment, as the
+/// The token of a dashboard, as its user has chosen it. It comes from the environment, as the
 /// arguments of a process are visible to all users of its machine.
 [<RequireQualifiedAccess>]
 module ControlToken =

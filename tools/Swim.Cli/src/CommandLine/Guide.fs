@@ -22,8 +22,9 @@ module Guide =
             About =
                 "Runs one member of a cluster until SIGINT (Ctrl+C) or SIGTERM, on which it\n\
                  leaves and exits with 0, also in the background of a script. Prints a line when\n\
-                 it listens, one with the URL of its dashboard, one for every event, and its\n\
-                 statistics at the end. On SIGHUP it reads its keys again."
+                 it listens, one with the link to its dashboard, one for every event, and its\n\
+                 statistics at the end. On SIGHUP it reads its keys again. Without a key, it\n\
+                 stays on this machine."
             Examples =
                 [
                     "swim agent --bind 127.0.0.1:7946"
@@ -32,8 +33,8 @@ module Guide =
                     "swim agent --bind 127.0.0.1:7947 --join 127.0.0.1:7946 --keys swim.keys"
                     "swim agent --bind 127.0.0.1:0 --join 127.0.0.1:7946 --record member.swimrec"
                     "swim agent --bind 127.0.0.1:0 --join 127.0.0.1 --dashboard 127.0.0.1:8080"
-                    "swim agent --join _swim._udp.example.org"
-                    "swim agent --bind :7946 --advertise 10.0.0.2:7946 --join example.org --json"
+                    "swim agent --keys swim.keys --join _swim._udp.example.org"
+                    "swim agent --keys swim.keys --advertise 10.0.0.2 --join example.org --json"
                 ]
             Usages =
                 [

@@ -10,7 +10,8 @@ open Swim.Cli
 
 /// Sends requests to the dashboard of an agent. Every error is one line: a URL that cannot be used ends the command
 /// with exit code 2, an agent that does not answer or refuses with 1. If none was named, and the usual one is not there, it is 2.
-type AgentClient(url: Uri, isNamed: bool) =
+/// `isAgentToken` says that the token is one that an agent has made, which only that agent may see.
+type AgentClient private (url: Uri, isNamed: bool, token: string option, isAgentToken: bool) =
 
     let answerWithin = TimeSpan.FromSeconds 10.0
 
@@ -26,7 +27,7 @@ type AgentClient(url: Uri, isNamed: bool) =
             new SocketsHttpHandler(
                 UseProxy = not isLocal,
                 UseCookies = false,
-                AllowAutoRedirect = headers.IsEmpty
+                AllowAutoRedirect = (headers.IsEmpty && not isAgentToken)
             ),
             Timeout = Timeout.InfiniteTimeSpan
         )
@@ -36,7 +37,7 @@ type AgentClient(url: Uri, isNamed: bool) =
             client.DefaultRequestHeaders.TryAddWithoutValidation(name, value) |> ignore
 
         if not (client.DefaultRequestHeaders.Contains "Authorization") then
-            ControlToken.read ()
+            token
             |> Option.iter (fun token ->
                 client.DefaultRequestHeaders.Authorization <-
                     Headers.AuthenticationHeaderValue("Bearer", token))
@@ -123,7 +124,16 @@ type AgentClient(url: Uri, isNamed: bool) =
             try
                 use json = JsonDocument.Parse text
                 let reason = Printable.text (DashboardJson.Read<ErrorView> json.RootElement).Error
-                return Fail.runtime $"{url} refuses: {reason}"
+
+                let server =
+                    (nonNull (nonNull response.RequestMessage).RequestUri).GetLeftPart UriPartial.Authority
+
+                if token.IsSome && server <> url.GetLeftPart UriPartial.Authority then
+                    return
+                        Fail.runtime
+                            $"the server at {url} redirects to {Printable.text server}, and the token is not sent along; type --agent with that server"
+                else
+                    return Fail.runtime $"{url} refuses: {reason}"
             with :? JsonException ->
                 requireAccess asked response
 
@@ -143,6 +153,10 @@ type AgentClient(url: Uri, isNamed: bool) =
         task {
             let signpost = Uri(url, ".well-known/swim")
             use! response = client.GetAsync(signpost, stop)
+
+            if response.StatusCode = Net.HttpStatusCode.Forbidden then
+                do! refusal url signpost response stop
+
             requireAccess signpost response
             let! text = response.Content.ReadAsStringAsync stop
 
@@ -213,10 +227,19 @@ type AgentClient(url: Uri, isNamed: bool) =
     static member NoDashboard(url: string) : string =
         $"the server at {url} is not a swim dashboard, for which a service needs MapSwim; type the URL that a running swim agent printed"
 
-    /// Connects to the dashboard at that URL, the value of `--agent`.
+    /// Connects to the dashboard at that URL, the value of `--agent`. The token is that of the link, of the environment, or of this
+    /// user's agent at that address.
     static member Parse(text: string option) : AgentClient =
         let named = text |> Option.orElse (AgentAddress.ofEnvironment ())
-        new AgentClient(AgentAddress.url (defaultArg named (string AgentAddress.usual)), named.IsSome)
+        let url = AgentAddress.url (defaultArg named (string AgentAddress.usual))
+
+        match Option.bind AgentAddress.tokenOf named, ControlToken.read () with
+        | Some printed, _ -> new AgentClient(url, named.IsSome, Some printed, true)
+        | None, Some given -> new AgentClient(url, named.IsSome, Some given, false)
+        | None, None ->
+            match StoredToken.find url with
+            | Some(exact, stored) -> new AgentClient(exact, named.IsSome, Some stored, true)
+            | None -> new AgentClient(url, named.IsSome, None, false)
 
     /// Ends a command that follows an agent which is there no more.
     static member Lost() : 'T =

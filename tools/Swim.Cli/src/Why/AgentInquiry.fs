@@ -30,5 +30,5 @@ module internal AgentInquiry =
             // Another service may answer with JSON of its own.
             | :? JsonException
             | :? OverflowException
-            | :? FormatException -> return Error(AgentClient.NoDashboard url)
+            | :? FormatException -> return Error(AgentClient.NoDashboard client.Url)
         }

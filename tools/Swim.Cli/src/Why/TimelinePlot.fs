@@ -2,10 +2,10 @@ namespace Swim.Cli.Why
 
 open System
 open System.Globalization
-open System.IO
 open System.Net
 open Swim
 open Swim.AspNetCore
+open Swim.Cli
 
 /// Draws an explanation: a lane for each member that noticed something, and a mark for each step.
 [<RequireQualifiedAccess>]
@@ -78,4 +78,4 @@ module internal TimelinePlot =
         |> String.concat "\n"
 
     /// Writes the picture into a new file.
-    let write (path: string) (explanation: WhyView) : unit = File.WriteAllText(path, draw explanation)
+    let write (path: string) (explanation: WhyView) : unit = PrivateFile.create path (draw explanation)

@@ -1,0 +1,88 @@
+// The control token: from the link that an agent prints, or from the reader. The tab keeps it, so that a reload does not ask again.
+
+import { find, write } from "./words.js";
+
+const linkPrefix = "#token=";
+const storageKey = `swim-token:${location.pathname}`;
+const wrongToken = "That token is wrong.";
+const dialog = /** @type {HTMLDialogElement} */ (find("token-dialog"));
+const field = /** @type {HTMLInputElement} */ (find("token"));
+
+let token = withStorage((storage) => storage.getItem(storageKey)) ?? "";
+
+/** @type {((hasToken: boolean) => void)[]} */
+const waiting = [];
+
+export const currentToken = () => token;
+
+/**
+ * Drops the token that the server has refused, and asks for another. Requests that wait at the same time share one dialog.
+ * @param {boolean} mayCancel
+ * @returns {Promise<boolean>} Whether the reader has given a token.
+ */
+export function askForToken(mayCancel) {
+  if (!dialog.open) {
+    write(find("token-error"), token ? wrongToken : "");
+    find("token-no").hidden = !mayCancel;
+    keep("");
+    dialog.showModal();
+  }
+
+  return new Promise((resolve) => waiting.push(resolve));
+}
+
+/**
+ * A browser that blocks cookies also blocks the storage. The token then lasts until the next reload.
+ * @template T
+ * @param {(storage: Storage) => T} use
+ */
+function withStorage(use) {
+  try {
+    return use(sessionStorage);
+  } catch {
+    return null;
+  }
+}
+
+/** @param {string} text */
+function keep(text) {
+  token = text;
+  withStorage((storage) => storage.setItem(storageKey, text));
+}
+
+function finish() {
+  field.value = "";
+  dialog.close();
+  for (const resolve of waiting.splice(0)) resolve(token !== "");
+}
+
+/** @param {string} text */
+function accept(text) {
+  // A header cannot carry other characters.
+  if (!/^[ -~]+$/.test(text)) {
+    write(find("token-error"), wrongToken);
+    return;
+  }
+
+  keep(text);
+  finish();
+}
+
+// The token leaves the address bar at once, so that a copied address or a shared screen does not show it.
+function readLink() {
+  if (!location.hash.startsWith(linkPrefix)) return;
+  const text = location.hash.slice(linkPrefix.length);
+  history.replaceState(null, "", location.pathname + location.search);
+  accept(text);
+}
+
+find("token-form").addEventListener("submit", (event) => {
+  event.preventDefault();
+  accept(field.value.trim());
+});
+find("token-no").addEventListener("click", finish);
+dialog.addEventListener("cancel", finish);
+
+// Opening the link of a restarted agent in the same tab changes only the fragment, and loads nothing.
+addEventListener("hashchange", readLink);
+readLink();

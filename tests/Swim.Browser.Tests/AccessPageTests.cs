@@ -1,0 +1,104 @@
+using Microsoft.AspNetCore.Builder;
+
+namespace Swim.Browser.Tests;
+
+/// <summary>The page outside Development: with a token, with a policy, and from the link that an agent prints.</summary>
+[Collection(nameof(Alone))]
+public sealed class AccessPageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
+{
+    private const string Prompt = "#token-dialog[open]";
+
+    private static readonly SwimDashboardOptions WithToken = new()
+    {
+        AllowControl = true,
+        ControlToken = GuardedSite.Token,
+    };
+
+    public async ValueTask DisposeAsync()
+    {
+        await browser.ClosePagesAsync();
+
+        // The browser logs each refused request, and these tests are about refusals.
+        Assert.All(
+            browser.Faults,
+            fault => Assert.Matches("the server responded with a status of 40[13]", fault)
+        );
+    }
+
+    [Fact]
+    public async Task The_page_asks_for_the_token_until_it_is_right_and_keeps_it_for_the_tab()
+    {
+        await using var site = new GuardedSite();
+        site.App.MapSwim("/swim", WithToken);
+        await site.ServeAsync();
+        var page = await browser.OpenAsync($"{site.Url}/swim");
+        await page.HasAsync(Prompt, 1);
+        await page.ReadsAsync("#token-error", "");
+        await page.HasAsync("#rows tr", 0);
+
+        await EnterAsync(page, "not the right token");
+        await page.ReadsAsync($"{Prompt} #token-error", "That token is wrong.");
+        await Chromium.KeepAsync(page, "token-prompt", isWhole: false);
+        await EnterAsync(page, "ключ");
+        await EnterAsync(page, GuardedSite.Token);
+
+        await page.IsLiveAsync();
+        await using var other = await TestHost.StartMemberAsync(site.Cluster);
+        await page.ShowsAsync($"{other.Cluster.Identity.EndPoint}", "alive");
+        await site.Cluster.SetStateAsync("flags/checkout", "enabled-for-all", Deadline.Token);
+        await page.GotoAsync($"{site.Url}/swim/#page/state");
+        await page.ReloadAsync();
+        await page.ClickAsync("#feature-reveal");
+        await page.HasAsync("#feature-tables td:has-text('enabled-for-all')", 1);
+        await page.HasAsync(Prompt, 0);
+    }
+
+    [Fact]
+    public async Task A_user_of_the_policy_reads_at_once_and_is_asked_for_the_token_only_by_a_control()
+    {
+        await using var site = new GuardedSite();
+        site.App.MapSwim("/swim", WithToken).RequireAuthorization(GuardedSite.Operators);
+        await site.ServeAsync();
+        await site.Cluster.SetStateAsync("flags/checkout", "enabled-for-all", Deadline.Token);
+        var page = await browser.OpenAsync($"{site.Url}/login/operator");
+
+        await page.GotoAsync($"{site.Url}/swim/#page/state");
+        await page.IsLiveAsync();
+        await page.HasAsync("#feature-tables td:has-text('flags/checkout')", 1);
+        await page.HasAsync(Prompt, 0);
+
+        await page.ClickAsync("#feature-reveal");
+        await page.ClickAsync("#token-no");
+        await page.HasAsync("#feature-page >> text=this needs the control token", 1);
+        await page.ClickAsync("#feature-reveal");
+        await EnterAsync(page, GuardedSite.Token);
+        await page.HasAsync("#feature-tables td:has-text('enabled-for-all')", 1);
+    }
+
+    [Fact]
+    public async Task The_link_of_an_agent_opens_the_page_and_leaves_no_token_in_the_address()
+    {
+        await using var agent = AgentProcess.Start("--bind", "127.0.0.1:0", "--dashboard", "0");
+        var printed = await agent.UntilAsync("it serves its dashboard", entry => entry.Name == "dashboard");
+        var (url, link) = (printed.Line.Text("url")!, printed.Line.Text("link")!);
+
+        var page = await browser.OpenAsync(link);
+        await page.IsLiveAsync();
+        await page.ShowsAsync(printed.EndPoint, "alive");
+        Assert.Equal(url, page.Url);
+
+        // In a tab that has the token of an earlier start, the new link changes only the fragment.
+        var asking = await browser.OpenAsync($"{url}#token=0123456789abcdef");
+        await asking.ReadsAsync($"{Prompt} #token-error", "That token is wrong.");
+        await asking.EvaluateAsync("link => { location.href = link; }", link);
+        await asking.IsLiveAsync();
+        await asking.HasAsync(Prompt, 0);
+        Assert.Equal(url, asking.Url);
+    }
+
+    private static async Task EnterAsync(IPage page, string token)
+    {
+        await page.FillAsync("#token", token);
+        await page.PressAsync("#token", "Enter");
+    }
+}
