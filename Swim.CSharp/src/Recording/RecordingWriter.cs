@@ -59,8 +59,23 @@ internal sealed class RecordingWriter<TIdentity> : IDisposable
     /// </summary>
     /// <exception cref="IOException">The file exists already, or cannot be made.</exception>
     /// <exception cref="UnauthorizedAccessException">The process may not make the file.</exception>
-    public static FileStream CreateFile(string path) =>
-        new(path, FileMode.CreateNew, FileAccess.Write, FileShare.Read, bufferSize: 0);
+    public static FileStream CreateFile(string path)
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            BufferSize = 0,
+        };
+
+        // A recording has the addresses of all members, and can have their data.
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new(path, options);
+    }
 
     /// <summary>Records that a member starts, or starts again under the same number.</summary>
     /// <param name="member">The number of the member, 0 or more.</param>

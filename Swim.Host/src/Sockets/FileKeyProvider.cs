@@ -97,11 +97,7 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
             .Select(id => $"{id:x8}")
             .Chunk(8)
             .Select(ids => $"{RetiredMark} {string.Join(' ', ids)}");
-        TextFile.Replace(
-            _path,
-            [Head, .. keys.Select(key => $"{key.Reveal()} # {key.Id}"), .. retired],
-            isSecret: true
-        );
+        TextFile.Replace(_path, [Head, .. keys.Select(key => $"{key.Reveal()} # {key.Id}"), .. retired]);
     }
 
     /// <summary>Stops watching the file.</summary>

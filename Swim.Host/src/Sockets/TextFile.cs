@@ -88,10 +88,10 @@ internal static class TextFile
     }
 
     /// <summary>
-    /// Replaces the content of a file, which keeps its owner, mode and links. A draft is flushed and renamed, so that the file is never
+    /// Replaces the content of a file, which keeps its owner, mode and links. Only its owner can read a new file. A draft is flushed and renamed, so that the file is never
     /// there in part. Where a draft cannot take its place, as that of a file that is mounted by itself, it is overwritten.
     /// </summary>
-    public static void Replace(string path, IEnumerable<string> lines, bool isSecret = false)
+    public static void Replace(string path, IEnumerable<string> lines)
     {
         path = Target(path);
         var draft = DraftOf(path);
@@ -99,7 +99,7 @@ internal static class TextFile
 
         try
         {
-            if (WriteDraft(draft, path, content, isSecret) || !TryOverwrite(path, content))
+            if (WriteDraft(draft, path, content) || !TryOverwrite(path, content))
             {
                 Rename(draft, path);
             }
@@ -140,11 +140,11 @@ internal static class TextFile
     private static string DraftOf(string path) => $"{path}.{Guid.NewGuid():n}";
 
     /// <summary>False if the draft cannot have the owner or the links of the file.</summary>
-    private static bool WriteDraft(string draft, string path, byte[] content, bool isSecret)
+    private static bool WriteDraft(string draft, string path, byte[] content)
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
 
-        if (isSecret && !OperatingSystem.IsWindows())
+        if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }

@@ -97,7 +97,7 @@ public sealed class FileTests : IDisposable
         File.WriteAllText(_folder["real"], "what was there");
         File.SetUnixFileMode(_folder["real"], Mode);
         System.Diagnostics.Process.Start("ln", [kindOfLink, _folder["real"], _folder["link"]]).WaitForExit();
-        TextFile.Replace(_folder["link"], ["new"], isSecret: true);
+        TextFile.Replace(_folder["link"], ["new"]);
         Assert.Equal(["new\n", "new\n"], Directory.GetFiles(_folder["."]).Select(File.ReadAllText));
         Assert.Equal(Mode, File.GetUnixFileMode(_folder["real"]));
     }

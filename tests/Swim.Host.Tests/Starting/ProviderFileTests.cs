@@ -103,7 +103,7 @@ public sealed class ProviderFileTests : IDisposable
         await chown.WaitForExitAsync(Deadline.Token);
         Assert.SkipUnless(chown.ExitCode == 0, "This file system has no other owners.");
 
-        TextFile.Replace(_folder["keys"], ["new"], isSecret: true);
+        TextFile.Replace(_folder["keys"], ["new"]);
 
         var start = new ProcessStartInfo("stat", ["-c", "%u:%g", _folder["keys"]])
         {
