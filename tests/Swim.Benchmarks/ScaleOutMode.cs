@@ -96,6 +96,8 @@ internal sealed class ScaleOutMode(bool hasWorkers) : IAsyncDisposable
         void Configure(SwimOptions options)
         {
             options.Bind = "127.0.0.1:0";
+            options.AcknowledgedChecks.Add("no-key");
+            options.AcknowledgedChecks.Add("no-seeds");
 
             foreach (var seed in _hosts.Take(FirstInstances))
             {

@@ -83,9 +83,7 @@ public sealed class EdgeTests
         {
             Before = swim => swim.Services.AddKeyedHybridCache("rates"),
             After = swim =>
-                swim.Services.AddSwim("global")
-                    .Configure(options => options.Bind = "127.0.0.1:0")
-                    .AddKeyedClusterCache("rates"),
+                swim.Services.AddSwim("global").Configure(TestHost.OnLoopback).AddKeyedClusterCache("rates"),
         };
         await using var only = await Instance.StartAsync(setup: setup);
         var global = only.Services.GetRequiredKeyedService<ISwimMessenger>("global");

@@ -19,6 +19,7 @@ internal static class SwimMember
         {
             options.Bind = $"127.0.0.1:{port}";
             options.Seeds.Add($"127.0.0.1:{seedPort}");
+            options.AcknowledgedChecks.Add("no-key");
             options.FastCrashDetection = detectsCrashesFast;
         });
         using var host = builder.Build();

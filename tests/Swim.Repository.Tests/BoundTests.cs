@@ -18,8 +18,6 @@ public sealed class BoundTests
         "OwnerForwardingOptions.RetryTimeout",
         // Any value will do.
         "SwimNodeOptions.NodeName",
-        // Checked together with the keys.
-        "SwimOptions.Encryption",
         // An empty name, as from an empty environment variable, means none.
         "SwimOptions.InstanceOf",
         // The first call says that there is no such member.
@@ -161,14 +159,26 @@ public sealed class BoundTests
         var type = option.DeclaringType!;
         var options = Activator.CreateInstance(type);
         type.GetProperty("BindEndPoint")?.SetValue(options, new IPEndPoint(IPAddress.Any, 0));
-        var check =
-            type.GetMethod("Validate", Any)
-            ?? type.GetMethod("Checked", Any)
-            ?? type.Assembly.GetType($"{type.FullName}Reading")?.GetMethod("ToNodeOptions");
+        var check = type.GetMethod("Validate", Any) ?? type.GetMethod("Checked", Any);
         Check();
         var refusal = Record.Exception(() => option.SetValue(options, value)) ?? Record.Exception(Check);
-        return refusal?.InnerException is ArgumentException;
+        return refusal?.InnerException is ArgumentException || HasProblems(options);
 
         void Check() => check?.Invoke(options, check.IsStatic ? [options] : []);
+    }
+
+    /// <summary>Whether these are the options of a service, whose problems are collected instead of thrown.</summary>
+    private static bool HasProblems(object? options)
+    {
+        if (options?.GetType() is not { Name: "SwimOptions" } type)
+        {
+            return false;
+        }
+
+        var settings = type.Assembly.GetType("Swim.Host.MemberSettings")!;
+        var problems = settings
+            .GetProperty("Problems")!
+            .GetValue(Activator.CreateInstance(settings, options, null, false));
+        return $"{problems}".Length > 0;
     }
 }

@@ -40,6 +40,7 @@ public sealed class ExtensionApiTests
         "CheckupFinding",
         "CheckupReport",
         "FailedCarriers",
+        "MemberSettings",
         "OptionsWatch`1",
         "ProductionCheck",
         // These types count and show.

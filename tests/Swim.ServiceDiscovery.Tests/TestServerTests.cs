@@ -12,7 +12,8 @@ public sealed class TestServerTests
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseTestServer();
         builder
-            .Services.AddSwim(options => (options.Bind, options.DrainTime) = ("127.0.0.1:0", TimeSpan.Zero))
+            .Services.AddSwim(TestHost.OnLoopback)
+            .Configure(options => options.DrainTime = TimeSpan.Zero)
             .AnnounceService("catalog");
         await using var app = builder.Build();
         await app.StartAsync(Deadline.Token);

@@ -27,10 +27,6 @@ internal static class Spelling
                 .FirstOrDefault();
     }
 
-    /// <summary>Whether so many typing errors at most turn one name into the other.</summary>
-    public static bool IsWithin(int edits, string typed, string name) =>
-        typed.Length <= MaxLength && Distance(Plain(typed), Plain(name)) <= edits;
-
     /// <summary>The name in upper case, without hyphens, underscores and blanks.</summary>
     public static string Plain(string name) =>
         string.Concat(name.Where(letter => letter is not ('-' or '_' or ' '))).ToUpperInvariant();

@@ -2,6 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
+/// <summary>A feature's check of the set-up. It returns a problem that prevents startup, with what to write; null if there is none.</summary>
+internal delegate string? StartupCheck(SwimNodeOptions options);
+
 /// <summary>
 /// Collects the findings of a member's production checks, which look for mistakes in its set-up. Findings from before the member's start are logged together,
 /// and later findings as they come. A finding also becomes a hint, unless it is only advice or the setting AcknowledgedChecks lists its check. Any thread may
@@ -55,18 +58,16 @@ internal sealed class CheckBoard(ILogger logger, Action<string, string?> setHint
         }
     }
 
-    /// <summary>Reports the settings that are probably mistakes. Each gets a log entry of its own.</summary>
-    public void SetDoubtfulSettings(IReadOnlyCollection<string> texts)
+    /// <summary>Reports a setting that is probably a mistake, before the member starts. Each such setting gets a log entry of its own.</summary>
+    public void AddDoubtfulSetting(string text)
     {
-        Set(ProductionCheck.DoubtfulSetting, texts.Count > 0 ? string.Join(' ', texts) : null, WriteEach);
-
-        void WriteEach()
-        {
-            foreach (var text in texts)
-            {
-                Log.DoubtfulSetting(logger, text);
-            }
-        }
+        using var scope = _lock.EnterScope();
+        var earlier = _findings.GetValueOrDefault(ProductionCheck.DoubtfulSetting.Id);
+        Set(
+            ProductionCheck.DoubtfulSetting,
+            $"{earlier.Text} {text}".TrimStart(),
+            earlier.Log + (() => Log.DoubtfulSetting(logger, text))
+        );
     }
 
     /// <summary>Logs the findings so far, because the member starts or has failed to. Only the first call does so.</summary>

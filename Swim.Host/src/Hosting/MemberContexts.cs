@@ -27,6 +27,10 @@ internal static class MemberContexts
     public static IMemberContext GetMemberContext(this IServiceProvider services, string cluster) =>
         services.GetSwimService(cluster).Context;
 
+    /// <summary>The settings of the member that <c>AddSwim</c> has registered under a name. They can be read before the member starts.</summary>
+    public static MemberSettings GetMemberSettings(this IServiceProvider services, string cluster) =>
+        services.GetRequiredKeyedService<MemberSettings>(cluster);
+
     /// <exception cref="InvalidOperationException">The application has not added that member.</exception>
     public static SwimService GetSwimService(this IServiceProvider services, string cluster)
     {

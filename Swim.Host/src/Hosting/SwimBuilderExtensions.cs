@@ -35,8 +35,8 @@ public static class SwimBuilderExtensions
         );
         builder
             .Services.AddOptions<SwimOptions>(builder.Name)
-            .Configure<IEnumerable<SettingsSource>>(
-                (options, members) => SettingsBinder.Read(section, options, members, isChosen: true)
+            .Configure<IServiceProvider>(
+                (options, services) => SettingsBinder.Read(section, options, services)
             );
         return builder;
     }
@@ -163,7 +163,9 @@ public static class SwimBuilderExtensions
 
         builder.Services.AddKeyedSingleton<NodeStarter>(
             builder.Name,
-            (services, _) => options => SwimNode.Start(options, create(services))
+            (services, _) =>
+                options =>
+                    SwimNode.StartIn(services.GetSwimService(builder.Name).Context, options, create(services))
         );
         return builder;
     }

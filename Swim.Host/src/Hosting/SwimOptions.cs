@@ -35,8 +35,6 @@ public sealed class SwimOptions
     /// </summary>
     public const string SectionName = "Swim";
 
-    private bool _wasEncryptionRead;
-
     /// <summary>
     /// The endpoint to listen on, such as <c>10.0.0.1:7946</c>, <c>0.0.0.0:7946</c> or <c>[::]:7946</c>. The
     /// default is <c>127.0.0.1:7946</c>, which only this machine can reach.
@@ -47,15 +45,7 @@ public sealed class SwimOptions
     /// the member advertises the address from which this machine reaches the seeds, unless
     /// <see cref="Advertise"/> is set.
     /// </remarks>
-    public string Bind
-    {
-        get;
-        set
-        {
-            IsBindSet = true;
-            field = value;
-        }
-    } = "127.0.0.1:7946";
+    public string Bind { get; set; } = "127.0.0.1:7946";
 
     /// <summary>
     /// The endpoint at which other members reach this one, if it differs from <see cref="Bind"/>, for example
@@ -82,7 +72,7 @@ public sealed class SwimOptions
 
     /// <summary>
     /// The cluster's encryption keys in Base64, as <c>swim keygen</c> prints them. The first key encrypts
-    /// packets, and all are accepted. Without keys, traffic is not encrypted.
+    /// packets, and all are accepted. Only a member on loopback in Development needs none.
     /// </summary>
     /// <remarks>Prefer <see cref="KeysFile"/>, which is updated when the keys are rotated.</remarks>
     public IList<string> Keys { get; } = [];
@@ -96,15 +86,10 @@ public sealed class SwimOptions
     /// <inheritdoc cref="SwimNodeOptions.Encryption"/>
     public SwimEncryption Encryption
     {
-        get
-        {
-            _wasEncryptionRead = true;
-            return field;
-        }
+        get;
         set
         {
-            // The configuration binder writes back the value that it read. That must not count as set by the user.
-            WantsEncryption |= value != field || !_wasEncryptionRead;
+            IsEncryptionSet = true;
             field = value;
         }
     }
@@ -120,8 +105,8 @@ public sealed class SwimOptions
 
     /// <summary>
     /// The addresses of members to join through, such as <c>10.0.0.1:7946</c> or
-    /// <c>swim.example.org:7946</c>. Without seeds from here or from a provider, the member starts a new
-    /// cluster.
+    /// <c>swim.example.org:7946</c>. Outside Development, a service needs seeds from here or from a
+    /// provider.
     /// </summary>
     /// <remarks>
     /// A DNS name expands to all its addresses, and a name such as <c>_swim._udp.example.org</c> to all its
@@ -227,18 +212,15 @@ public sealed class SwimOptions
 
     /// <summary>
     /// The names of settings in the member's configuration section that your own code reads, and that the
-    /// member should ignore. Any other unknown name is logged as a warning.
+    /// member should ignore. Any other unknown name prevents startup.
     /// </summary>
     public IList<string> IgnoredSettings { get; } = [];
 
     /// <inheritdoc cref="SwimNodeOptions.AcknowledgedChecks"/>
     public IList<string> AcknowledgedChecks { get; } = [];
 
-    /// <summary>Whether <see cref="Bind"/> was set, if only to its default.</summary>
-    internal bool IsBindSet { get; private set; }
-
     /// <summary>Whether <see cref="Encryption"/> was set, if only to its default.</summary>
-    internal bool WantsEncryption { get; set; }
+    internal bool IsEncryptionSet { get; private set; }
 
     /// <summary>The tags that all instances of this service have: none, or the one for <see cref="InstanceOf"/>.</summary>
     internal IReadOnlyDictionary<string, string> ServiceTags =>
@@ -250,6 +232,8 @@ public sealed class SwimOptions
     internal bool IsInstance(IReadOnlyDictionary<string, string> tags) =>
         string.IsNullOrEmpty(InstanceOf) || tags.GetValueOrDefault(ServiceTag.Key) == InstanceOf;
 
-    /// <summary>What was read from the configuration, and its problems.</summary>
-    internal SettingsReport Report { get; } = new();
+    /// <summary>The names and values in the configuration that cannot be read. They prevent startup, unless their names are ignored.</summary>
+    internal List<(string Name, string Message)> Mistakes { get; } = [];
+
+    internal bool Ignores(string name) => IgnoredSettings.Contains(name, StringComparer.OrdinalIgnoreCase);
 }

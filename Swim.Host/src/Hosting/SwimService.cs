@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
 
@@ -32,7 +32,6 @@ internal sealed partial class SwimService(
     private readonly SemaphoreSlim _disposal = new(1);
     private HostStart? _hostStart;
     private FileSeedProvider? _seedsFile;
-    private FileKeyProvider? _keysFile;
     private LastingTags _tags = new([]);
 
     /// <summary>The node, from its start to its end; null before and after.</summary>
@@ -124,6 +123,7 @@ internal sealed partial class SwimService(
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         Isolation?.ThrowIfCrashed();
+        CheckSetUp();
         HostStart.Begin();
         AttachExtensions();
         return Task.CompletedTask;
@@ -153,12 +153,27 @@ internal sealed partial class SwimService(
         await AwaitJoinAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Fails the host's start before its other services start, if the member must not run.</summary>
+    private void CheckSetUp()
+    {
+        var settings = services.GetMemberSettings(name);
+        StartupChecks.Run(services, name, settings, Context.Checks.IsDevelopment);
+        Settings = settings.Options;
+
+        foreach (
+            var stray in SettingsSource
+                .Of(services, name)
+                .FindStrays(services.GetService<IConfiguration>(), Settings)
+        )
+        {
+            Context.Checks.AddDoubtfulSetting(stray);
+        }
+    }
+
     private async Task StartMemberAsync(CancellationToken cancellationToken)
     {
-        var options = Settings = services.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name);
-        var starter = services.GetKeyedService<NodeStarter>(name) ?? SwimNode.Start;
-
-        var doubts = SettingsSource.Problems(services, name, options).ConvertAll(problem => problem.Message);
+        var starter =
+            services.GetKeyedService<NodeStarter>(name) ?? (options => SwimNode.StartIn(Context, options));
 
         try
         {
@@ -166,7 +181,7 @@ internal sealed partial class SwimService(
                 ? await find(cancellationToken).ConfigureAwait(false)
                 : null;
             SubscribeHandlers();
-            var prepared = Prepare(options, editor, doubts);
+            var prepared = Prepare(editor);
             Running =
                 (Context.TestHost as TestMember)?.Start(prepared, starter) ?? StartNode(prepared, starter);
 
@@ -180,9 +195,8 @@ internal sealed partial class SwimService(
         }
         catch (Exception exception)
         {
-            // A misspelled setting may be the reason.
-            Context.Checks.SetDoubtfulSettings(doubts);
-            Context.Checks.Open([.. options.AcknowledgedChecks]);
+            // A finding may explain the failure.
+            Context.Checks.Open([.. Settings.AcknowledgedChecks]);
             _started.TrySetException(exception);
             _context?.Stop();
             throw;
@@ -261,7 +275,6 @@ internal sealed partial class SwimService(
         }
 
         _seedsFile?.Dispose();
-        _keysFile?.Dispose();
 
         // Ends the waits for a start that did not happen.
         _started.TrySetException(new ObjectDisposedException(nameof(ISwimCluster)));
@@ -289,26 +302,17 @@ internal sealed partial class SwimService(
         }
     }
 
-    private SwimNodeOptions Prepare(SwimOptions options, TagEditor? editor, List<string> doubts)
+    /// <summary>Adds what the container has for the member. Some of it, such as tags, is known only once the other services have started.</summary>
+    private SwimNodeOptions Prepare(TagEditor? editor)
     {
-        // A test host does not even create the providers, because their constructors may need production.
-        var keyProvider = Isolation is null ? services.GetKeyedService<ISwimKeyProvider>(name) : null;
-        var seedProviders = Isolation is null ? services.GetKeyedServices<ISeedProvider>(name).ToList() : [];
-        var (node, keysFile) = options.Resolve(new(keyProvider is not null, seedProviders.Count > 0));
-
-        // Not part of the validation: a program may read such options, as long as it starts no member with them.
-        Bounds.Require(
-            keysFile is null || node.Keys.Count == 0,
-            nameof(options.KeysFile),
-            "and Keys are both set. Set one of them"
-        );
-        _seedsFile = options.SeedsFile is null ? null : new FileSeedProvider(options.SeedsFile);
-        _keysFile = keysFile is null ? null : new FileKeyProvider(keysFile);
+        var node = services.GetMemberSettings(name).Node;
+        var seedProviders = Isolation is null ? services.GetKeyedServices<ISeedProvider>(name) : [];
+        _seedsFile = Settings.SeedsFile is null ? null : new FileSeedProvider(Settings.SeedsFile);
         _tags = new LastingTags(
             services
                 .GetKeyedServices<TagSource>(name)
                 .SelectMany(source => source(services))
-                .Concat(options.ServiceTags),
+                .Concat(Settings.ServiceTags),
             editor
         );
         var seeds = node.SeedProviders.Concat(seedProviders);
@@ -319,37 +323,11 @@ internal sealed partial class SwimService(
             handlers[named.Name] = named.Handler;
         }
 
-        if ((_keysFile ?? keyProvider) is { } provider)
-        {
-            node = node with { KeyProvider = provider, Encryption = options.Encryption };
-        }
-
-        // A secret that is missing looks like an empty list, which is no mistake.
-        if (options.Report.NamesKeys && !node.HasKeys)
-        {
-            doubts.Add("Keys is empty, so packets are plain. Give it a key, or leave it out.");
-        }
-
-        if (options is { PrivatePages: true, ServiceTags.Count: 0 })
-        {
-            doubts.Add(
-                "PrivatePages keeps no member out, because InstanceOf is not set. Set it to the name of this service."
-            );
-        }
-
-        if (node.Messaging != new MessagingOptions())
-        {
-            doubts.Add("Messaging has no effect in ConfigureNode. Set it with ConfigureMessaging.");
-        }
-
         return node with
         {
             Tags = _tags.Begin(node.Tags),
             SeedProviders = _seedsFile is null ? [.. seeds] : [.. seeds, _seedsFile],
             QueryHandlers = handlers,
-            Context = Context,
-            IsInsider = options.PrivatePages ? options.IsInstance : null,
-            Warnings = [.. doubts, .. node.Warnings],
             LoggerFactory = services.GetService<ILoggerFactory>() ?? node.LoggerFactory,
             MeterFactory = node.MeterFactory ?? services.GetService<IMeterFactory>(),
             TimeProvider = services.GetService<TimeProvider>() ?? node.TimeProvider,

@@ -13,8 +13,8 @@ public static class SwimServiceCollectionExtensions
     /// host has started, and leaves before the host stops.
     /// </summary>
     /// <remarks>
-    /// Settings come from the configuration section <c>Swim</c>. Inject <see cref="ISwimCluster"/> to see the
-    /// other members, and <see cref="ISwimMessenger"/> to send messages to them.
+    /// Settings come from the configuration section <c>Swim</c>. Outside Development, the host starts only if they have seeds
+    /// and a key. Inject <see cref="ISwimCluster"/> to see the other members, and <see cref="ISwimMessenger"/> to send messages to them.
     /// </remarks>
     /// <param name="services">The service collection to add the member to.</param>
     /// <returns>A builder that configures the member and adds features to it.</returns>
@@ -108,8 +108,8 @@ public static class SwimServiceCollectionExtensions
         var source = SettingsSource.DefaultOf(name);
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<SwimOptions>>(Settings));
         services.AddSingleton(source);
-        services.AddOptions<SwimOptions>(name).ValidateOnStart();
-        services.AddSingleton<IValidateOptions<SwimOptions>>(Validator);
+        services.AddOptions<SwimOptions>(name);
+        services.AddKeyedSingleton(name, (provider, _) => ReadSettings(provider, services, name));
         services.AddKeyedSingleton(name, (provider, _) => new SwimService(provider, services, name));
         services.AddKeyedSingleton(name, (provider, _) => new SwimService.EarlyDisposal(Service(provider)));
         services.AddKeyedSingleton<ISwimCluster>(name, (provider, _) => Service(provider));
@@ -129,8 +129,6 @@ public static class SwimServiceCollectionExtensions
         ConfigureNamedOptions<SwimOptions> Settings(IServiceProvider provider) =>
             new(name, options => source.ReadUnlessChosen(provider, options));
 
-        SwimOptionsValidator Validator(IServiceProvider provider) => new(name, provider);
-
         SwimService Service(IServiceProvider provider) => provider.GetRequiredKeyedService<SwimService>(name);
 
         SwimService Hosted(IServiceProvider provider)
@@ -139,6 +137,25 @@ public static class SwimServiceCollectionExtensions
             LogOutdatedPackages(provider);
             return Service(provider);
         }
+    }
+
+    /// <summary>A test host does not even create the providers, because their constructors may need production.</summary>
+    private static MemberSettings ReadSettings(
+        IServiceProvider provider,
+        IServiceCollection services,
+        string name
+    )
+    {
+        var isIsolated = provider.GetService<TestIsolation>() is not null;
+
+        return new MemberSettings(
+            provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name),
+            isIsolated ? null : provider.GetKeyedService<ISwimKeyProvider>(name),
+            !isIsolated
+                && services.Any(one =>
+                    one.ServiceType == typeof(ISeedProvider) && name.Equals(one.ServiceKey)
+                )
+        );
     }
 
     /// <summary>Logs what <c>VersionCheck.cs</c> has found. It uses no queue, because the next hosted service may end the process.</summary>

@@ -7,18 +7,62 @@ namespace Swim.Host;
 /// </summary>
 internal static class MemberChecks
 {
+    public const string FocaHasNoKey =
+        "The packets of foca cannot be encrypted. Close the port to all but the members, and add no-key to AcknowledgedChecks.";
+
+    public static string RiskWithoutKey(SwimNodeOptions options)
+    {
+        var bind = options.BindEndPoint;
+        var open = IPAddress.IsLoopback(bind.Address) ? options.AdvertiseEndPoint ?? bind : bind;
+        return $"This member has no key, so any process that reaches it at {open} could join the cluster, read its data and messages, and run its jobs.";
+    }
+
+    /// <summary>Returns the keys that a node starts with. It runs before the node binds a socket.</summary>
+    /// <exception cref="SwimStartException">The node would admit strangers.</exception>
+    public static IReadOnlyList<SwimKey> RequireKeys(SwimNodeOptions options)
+    {
+        if (options.KeyProvider is { } provider)
+        {
+            return provider.GetKeys() is { Count: > 0 } keys
+                ? keys
+                : throw new SwimStartException(
+                    $"The KeyProvider {provider.GetType().Name} has returned no key. Store one there ('swim keygen' makes a key)."
+                );
+        }
+
+        if (
+            options is not { Keys.Count: 0, IsReachable: true }
+            || options.Acknowledges(ProductionCheck.NoKey)
+        )
+        {
+            return options.Keys;
+        }
+
+        var cure =
+            options.WireProtocol?.IsFoca == true
+                ? FocaHasNoKey
+                : """
+                    Create one key with 'openssl rand -base64 32' or 'swim keygen', and give it to all members:
+                        Keys = [SwimKey.Parse(key)]
+                    If the cluster already runs without a key, a key alone would split it. Add this option too, and then deploy it as Preferred, and as Required:
+                        Encryption = SwimEncryption.Accepted
+                    To run without a key in a trusted network, write this instead:
+                        AcknowledgedChecks = ["no-key"]
+                    """;
+        throw new SwimStartException($"{RiskWithoutKey(options)}\n{cure}".ReplaceLineEndings());
+    }
+
     /// <param name="options">The options of the node.</param>
     /// <param name="local">The endpoint at which the node listens.</param>
     /// <param name="board">Receives the checks that fail.</param>
     public static void Run(SwimNodeOptions options, IPEndPoint local, CheckBoard board)
     {
-        var isReachable =
-            !IPAddress.IsLoopback(local.Address)
-            || (options.AdvertiseEndPoint is { } advertised && !IPAddress.IsLoopback(advertised.Address));
-
-        if (isReachable)
+        if (options is { HasKeys: true, RequiresKey: false } && (options.IsReachable || !board.IsDevelopment))
         {
-            CheckKeys(options, local, board);
+            board.Set(
+                ProductionCheck.PlainAccepted,
+                $"Encryption is {options.Encryption}, so this member still trusts senders without the key, also with the requests that it forwards. Set it to Required when all members encrypt."
+            );
         }
 
         if (options is { StrictGuarantees: true, Streams: false })
@@ -29,69 +73,37 @@ internal static class MemberChecks
             );
         }
 
-        if (!board.IsDevelopment)
+        if (options.IsReachable && !board.IsDevelopment)
         {
-            CheckDeployment(options, local, isReachable, board);
+            CheckDeployment(options, board);
         }
 
-        board.SetDoubtfulSettings([.. options.WarningsAt(local)]);
-    }
-
-    private static void CheckKeys(SwimNodeOptions options, IPEndPoint local, CheckBoard board)
-    {
-        const string Risk =
-            "Any process that reaches the port can join the cluster, read and send messages, run jobs and clear caches.";
-
-        if (!options.HasKeys)
+        if (options.IsPortOptional && local.Port != options.BindEndPoint.Port)
         {
-            var cure =
-                options.WireProtocol?.IsFoca == true
-                    ? "The packets of foca cannot be encrypted, so close the port to all but the members."
-                    : "Give all members the same KeysFile or Keys ('swim keygen' makes a key).";
-            board.Set(
-                ProductionCheck.NoKey,
-                $"This member listens at {local} without a key, so its traffic is neither authenticated nor encrypted. {Risk} {cure}"
-            );
-        }
-        else if (options.Encryption != SwimEncryption.Required)
-        {
-            board.Set(
-                ProductionCheck.PlainAccepted,
-                $"Encryption is {options.Encryption}, so this member still trusts senders without the key, also with the requests that it forwards. Set it to Required when all members encrypt."
-            );
-        }
-    }
-
-    private static void CheckDeployment(
-        SwimNodeOptions options,
-        IPEndPoint local,
-        bool isReachable,
-        CheckBoard board
-    )
-    {
-        var hasSeeds = options.Seeds.Count + options.SeedProviders.Count > 0;
-
-        if (!hasSeeds && isReachable)
-        {
-            board.Set(
-                ProductionCheck.NoSeeds,
-                "This member has no Seeds, so it begins a cluster of its own at each start, and runs jobs and makes keys for logins as if it were the only instance. Give all instances the same Seeds, also the first."
-            );
-        }
-        else if (!hasSeeds && options.HasDefaultBind)
-        {
-            board.Set(
-                ProductionCheck.NoSettings,
-                $"Neither Bind nor Seeds is set, so this member listens only at {local}, and each instance is a cluster of its own that shares nothing. In the section Swim, set Bind to :{local.Port}, Seeds to the addresses of the instances, and KeysFile."
+            board.AddDoubtfulSetting(
+                $"Bind has no port, and {options.BindEndPoint.Port} is taken, so this member listens at {local}. Write a port if others have this member as a seed, or 0 for any free one."
             );
         }
 
         if (
-            isReachable
-            && hasSeeds
-            && !options.HasKeys
-            && options.ClusterName == SwimNodeOptions.DefaultClusterName
+            options.WireProtocol?.IsFoca == true
+            && (
+                options.ClusterName != SwimNodeOptions.DefaultClusterName
+                || options.AcceptedClusterNames.Count > 0
+            )
         )
+        {
+            board.AddDoubtfulSetting(
+                "The name of the cluster has no effect with a protocol of foca, whose packets carry none, so any cluster can join. Leave the name out."
+            );
+        }
+    }
+
+    private static void CheckDeployment(SwimNodeOptions options, CheckBoard board)
+    {
+        var hasSeeds = options.Seeds.Count + options.SeedProviders.Count > 0;
+
+        if (hasSeeds && !options.HasKeys && options.ClusterName == SwimNodeOptions.DefaultClusterName)
         {
             board.Set(
                 ProductionCheck.DefaultName,
@@ -99,7 +111,7 @@ internal static class MemberChecks
             );
         }
 
-        if (isReachable && options.Config.ProbePeriod <= SwimConfig.Local().ProbePeriod)
+        if (options.Config.ProbePeriod <= SwimConfig.Local().ProbePeriod)
         {
             board.Set(
                 ProductionCheck.LocalPreset,

@@ -33,7 +33,7 @@ internal sealed record MemberSetup(
 /// Holds the messenger and the extensions of one member, and starts them in order. A service creates the context before its node. The owner attaches the member
 /// and calls <see cref="Start"/>, and a <see cref="MemberStop"/> ends the messenger and the extensions.
 /// </summary>
-internal sealed class MemberContext : IMemberContext, IServiceContext
+internal sealed class MemberContext : IMemberContext
 {
     private readonly Lock _lock = new();
     private readonly AttachedExtensions _extensions = new();

@@ -18,11 +18,11 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     private readonly RecordingFiles _recording;
     private TestControls? _testControls;
 
-    private SwimNode(SwimNodeOptions options, InstanceMaker create)
+    private SwimNode(SwimNodeOptions options, MemberContext? ofService, InstanceMaker create)
     {
-        ArgumentNullException.ThrowIfNull(options);
         options.Validate();
-        Context = (MemberContext?)options.Context ?? new(MemberSetup.Of(options, new ThreadScheduler()));
+        var keys = MemberChecks.RequireKeys(options);
+        Context = ofService ?? new(MemberSetup.Of(options, new ThreadScheduler()));
         var messenger = Context.Messenger.Driver;
         var (bind, advertised) = MachineAddresses.Choose(options);
         options = options with
@@ -47,7 +47,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 telemetry,
                 LocalEndPoint,
                 advertised,
-                options.KeyProvider?.GetKeys() ?? options.Keys,
+                keys,
                 options.KeyProvider?.CanSaveKeys == true,
                 Errands.ReadMembers(options),
                 _recording.Open,
@@ -78,7 +78,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         RunningNodes.Add(this);
 
         // A service first adds its own pages, to which those of the extensions yield.
-        if (options.Context is null)
+        if (ofService is null)
         {
             Context.Start(this);
         }
@@ -97,14 +97,13 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// <param name="options">The options of the node.</param>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it.</exception>
     /// <exception cref="SwimStartException">
-    /// A socket cannot be bound.
+    /// A socket cannot be bound, or other machines can reach the node and it has no key.
     /// </exception>
-    public static SwimNode Start(SwimNodeOptions options) =>
-        new(
-            options,
-            (identity, protocol, randomSeed) =>
-                new SwimInstance<NodeIdentity>(identity, options.Config, protocol, randomSeed)
-        );
+    public static SwimNode Start(SwimNodeOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return StartIn(null, options);
+    }
 
     /// <summary>
     /// Starts a member that has a handler for custom broadcasts: binds its sockets, and begins to join in the
@@ -123,10 +122,30 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     public static SwimNode Start<TKey>(SwimNodeOptions options, IBroadcastHandler<NodeIdentity, TKey> handler)
         where TKey : IInvalidates<TKey>
     {
+        ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(handler);
+        return StartIn(null, options, handler);
+    }
 
-        return new(
+    /// <summary>Starts a node in the context that a service has created for it, or else in a context of its own.</summary>
+    internal static SwimNode StartIn(MemberContext? ofService, SwimNodeOptions options) =>
+        new(
             options,
+            ofService,
+            (identity, protocol, randomSeed) =>
+                new SwimInstance<NodeIdentity>(identity, options.Config, protocol, randomSeed)
+        );
+
+    /// <inheritdoc cref="StartIn(MemberContext, SwimNodeOptions)"/>
+    internal static SwimNode StartIn<TKey>(
+        MemberContext? ofService,
+        SwimNodeOptions options,
+        IBroadcastHandler<NodeIdentity, TKey> handler
+    )
+        where TKey : IInvalidates<TKey> =>
+        new(
+            options,
+            ofService,
             (identity, protocol, randomSeed) =>
                 SwimInstance<NodeIdentity>.WithCustomBroadcast(
                     identity,
@@ -136,7 +155,6 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                     handler
                 )
         );
-    }
 
     /// <summary>The identity of the local member: its endpoint and generation.</summary>
     /// <remarks>

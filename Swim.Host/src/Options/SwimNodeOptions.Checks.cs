@@ -1,4 +1,3 @@
-using System.Net;
 using static Swim.Host.Bounds;
 
 namespace Swim.Host;
@@ -18,31 +17,69 @@ public sealed partial record SwimNodeOptions
     /// <exception cref="ArgumentException">A field is out of bounds; the message names it and its bound.</exception>
     public void Validate()
     {
+        RequireParts();
+        Array.ForEach(Checks(OptionNames.OfNode), check => check());
+    }
+
+    /// <summary>Checks that no list or part is null, which all other checks assume.</summary>
+    internal void RequireParts()
+    {
         Require(BindEndPoint is not null, nameof(BindEndPoint), "must be set");
-        RequireAdvertised();
-        RequireAllowedNetworks();
-        RequireDurationOrZero(AloneAfter, nameof(AloneAfter));
-        RequireDurationOrZero(SeedWarningDelay, nameof(SeedWarningDelay));
-        RequireCredentials();
-        RequireMetadata(Name, Tags, keyBytes: 0, nameof(Tags));
-        RequireHandlers();
-        RequireWireProtocol();
+        Require(AllowedNetworks is not null, nameof(AllowedNetworks), "must be set");
+        Require(Tags is not null, nameof(Tags), "must be set");
+        Require(Messaging is not null, nameof(Messaging), "must be set");
+        Require(TimeProvider is not null, nameof(TimeProvider), "must be set");
+        Require(LoggerFactory is not null, nameof(LoggerFactory), "must be set");
+        RequireNoNull(AcceptedClusterNames, nameof(AcceptedClusterNames));
+        RequireNoNull(Keys, nameof(Keys));
+        RequireNoNull(QueryHandlers?.Values, nameof(QueryHandlers));
         RequireNoNull(AcknowledgedChecks, nameof(AcknowledgedChecks));
         RequireNoNull(Seeds, nameof(Seeds));
         RequireNoNull(SeedProviders, nameof(SeedProviders));
+    }
 
-        if (SeedRefreshPeriod is { } refresh)
-        {
-            RequireDuration(refresh, nameof(SeedRefreshPeriod));
-        }
+    /// <summary>The checks of the bounds. They are independent of each other, so that a service can report all that fail.</summary>
+    internal Action[] Checks(OptionNames names) =>
+        [
+            () => RequireAdvertised(names),
+            () => RequireAllowedNetworks(names),
+            () => RequireDurationOrZero(AloneAfter, nameof(AloneAfter)),
+            () => RequireDurationOrZero(SeedWarningDelay, nameof(SeedWarningDelay)),
+            () => RequireName(ClusterName, nameof(ClusterName)),
+            RequireAcceptedNames,
+            RequireKeys,
+            RequireSigning,
+            () => RequireMetadata(Name, Tags, keyBytes: 0, nameof(Tags)),
+            RequireHandlers,
+            RequireWireProtocol,
+            RequireKnownChecks,
+            () => RequireDuration(SeedRefreshPeriod ?? TimeSpan.FromDays(1), nameof(SeedRefreshPeriod)),
+            () => RequirePath(MembersPath, names.MembersFile, "to remember nothing"),
+            RequireProtocol,
+            RequireJoinRetries,
+            () => RequireDuration(LeaveTimeout, nameof(LeaveTimeout)),
+            () => RequireCapacity(ReceiveQueueCapacity, nameof(ReceiveQueueCapacity)),
+            () => RequireCapacity(EventQueueCapacity, nameof(EventQueueCapacity)),
+            RequireRecording,
+            Messaging.Validate,
+        ];
 
-        RequirePath(MembersPath, nameof(MembersPath), "to remember nothing");
+    /// <summary>R14.12 needs the Nacks of helpers, the memory of a suspicion, and a Down that can be refuted.</summary>
+    internal static bool AllowsFastCrashDetection(SwimConfig config) =>
+        config is { MaxLocalHealth: > 0, SuspicionConfirmations: > 0, DownIsFinal: false };
+
+    private void RequireProtocol()
+    {
         Config.Validate();
         Require(
             !FastCrashDetection || AllowsFastCrashDetection(WireProtocol?.Adapt(Config) ?? Config),
             nameof(FastCrashDetection),
             "needs the preset Lan, Wan or Local, with MaxLocalHealth and SuspicionConfirmations above 0, without DownIsFinal, and without a protocol of foca. Turn it off, or change those"
         );
+    }
+
+    private void RequireJoinRetries()
+    {
         RequireDuration(JoinRetryMax, nameof(JoinRetryMax));
         RequireDuration(JoinRetryMin, nameof(JoinRetryMin));
         Require(
@@ -51,9 +88,10 @@ public sealed partial record SwimNodeOptions
             $"must not exceed JoinRetryMax ({JoinRetryMax})",
             JoinRetryMin
         );
-        RequireDuration(LeaveTimeout, nameof(LeaveTimeout));
-        RequireCapacity(ReceiveQueueCapacity, nameof(ReceiveQueueCapacity));
-        RequireCapacity(EventQueueCapacity, nameof(EventQueueCapacity));
+    }
+
+    private void RequireRecording()
+    {
         RequirePath(RecordingPath, nameof(RecordingPath), "to record nothing");
         Require(
             RecordingMaxBytes is null or >= MinRecordingBytes,
@@ -61,75 +99,53 @@ public sealed partial record SwimNodeOptions
             $"must be at least {MinRecordingBytes}, or null to set no bound",
             RecordingMaxBytes
         );
-        Require(Messaging is not null, nameof(Messaging), "must be set");
-        Messaging!.Validate();
-        Require(TimeProvider is not null, nameof(TimeProvider), "must be set");
-        Require(LoggerFactory is not null, nameof(LoggerFactory), "must be set");
     }
 
-    /// <summary>The warnings to log at the start, about options that have no effect or not the expected one.</summary>
-    /// <param name="local">The endpoint at which the node listens.</param>
-    internal IEnumerable<string> WarningsAt(IPEndPoint local)
+    private void RequireKnownChecks()
     {
-        foreach (var warning in Warnings.Distinct())
-        {
-            yield return warning;
-        }
-
         foreach (var id in AcknowledgedChecks.Except(ProductionCheck.Ids, StringComparer.OrdinalIgnoreCase))
         {
             var advice = Spelling.Nearest(id, ProductionCheck.Ids) is { } nearest
                 ? $"Did you mean {nearest}?"
                 : $"The checks are {string.Join(", ", ProductionCheck.Ids)}.";
-            yield return $"AcknowledgedChecks has {PrintableText.Quoted(id)}, which is no check and has no effect. {advice}";
-        }
-
-        if (IsPortOptional && local.Port != BindEndPoint.Port)
-        {
-            yield return $"Bind has no port, and {BindEndPoint.Port} is taken, so this member listens at {local}. Write a port if others have this member as a seed, or 0 for any free one.";
-        }
-
-        if (WireProtocol?.IsFoca == true && (ClusterName != "swim" || AcceptedClusterNames.Count > 0))
-        {
-            yield return "The name of the cluster has no effect with a protocol of foca, whose packets carry none, so any cluster can join. Leave the name out.";
+            throw new ArgumentException(
+                $"AcknowledgedChecks has {PrintableText.Quoted(id)}, which is no check. {advice}",
+                nameof(AcknowledgedChecks)
+            );
         }
     }
 
-    /// <summary>R14.12 needs the Nacks of helpers, the memory of a suspicion, and a Down that can be refuted.</summary>
-    internal static bool AllowsFastCrashDetection(SwimConfig config) =>
-        config is { MaxLocalHealth: > 0, SuspicionConfirmations: > 0, DownIsFinal: false };
-
-    private void RequireAdvertised()
+    private void RequireAdvertised(OptionNames names)
     {
         Require(
             AdvertiseWithin is null || AddressText.IsInterfaceOrNetwork(AdvertiseWithin),
-            nameof(AdvertiseWithin),
+            names.AdvertiseWithin,
             "must be an interface, such as eth1, or a network, such as 10.0.2.0/24",
             $"'{AdvertiseWithin}'"
         );
         Require(
             AdvertiseWithin is null || ChoosesAddress,
-            nameof(AdvertiseWithin),
-            $"is '{AdvertiseWithin}', which is no address. An interface or a network needs 0.0.0.0:{BindEndPoint.Port} as BindEndPoint, and no other address to advertise"
+            names.AdvertiseWithin,
+            $"is '{AdvertiseWithin}', which is no address. An interface or a network needs 0.0.0.0:{BindEndPoint.Port} as {names.Bind}, and no other address to advertise"
         );
 
         if (AdvertiseEndPoint is { Address: var address })
         {
-            Require(!IsAny(address), nameof(AdvertiseEndPoint), "must be a concrete address", address);
+            Require(!IsAny(address), names.Advertise, "must be a concrete address", address);
             Require(
                 IsAny(BindEndPoint.Address) || IsIPv4(address) == IsIPv4(BindEndPoint.Address),
-                nameof(AdvertiseEndPoint),
-                $"is {address}, which does not reach a member that listens at {BindEndPoint}. Set BindEndPoint to [::]:{BindEndPoint.Port} for both IPv4 and IPv6"
+                names.Advertise,
+                $"is {address}, which does not reach a member that listens at {BindEndPoint}. Set {names.Bind} to [::]:{BindEndPoint.Port} for both IPv4 and IPv6"
             );
         }
     }
 
-    private void RequireAllowedNetworks()
+    private void RequireAllowedNetworks(OptionNames names)
     {
         Require(
-            AllowedNetworks is { Count: <= NetworkSet.MaxCount },
+            AllowedNetworks.Count <= NetworkSet.MaxCount,
             nameof(AllowedNetworks),
-            $"must have at most {NetworkSet.MaxCount} ranges, and not be null"
+            $"must have at most {NetworkSet.MaxCount} ranges"
         );
 
         // A node that chooses its address is checked when it does.
@@ -138,26 +154,12 @@ public sealed partial record SwimNodeOptions
         Require(
             ChoosesAddress || networks.Allows(own),
             nameof(AllowedNetworks),
-            $"({networks}) does not contain {own}, the address of this member. Add its range, or set {(AdvertiseEndPoint is null ? nameof(BindEndPoint) : nameof(AdvertiseEndPoint))} to an address within them"
+            $"({networks}) does not contain {own}, the address of this member. Add its range, or set {(AdvertiseEndPoint is null ? names.Bind : names.Advertise)} to an address within them"
         );
     }
 
-    private void RequireCredentials()
+    private void RequireSigning()
     {
-        RequireName(ClusterName, nameof(ClusterName));
-        RequireAcceptedNames();
-        RequireKeys();
-        Require(
-            KeyProvider is null || Keys.Count == 0,
-            nameof(KeyProvider),
-            "must be null where there are Keys"
-        );
-        Require(
-            Enum.IsDefined(Encryption) && (HasKeys || WantedEncryption is null),
-            nameof(Encryption),
-            "must be Required, Preferred or Accepted, and needs keys. Set Keys, or leave it out"
-        );
-        RequireDuration(KeyRetention, nameof(KeyRetention));
         Require(Enum.IsDefined(Signing), nameof(Signing), "must be None, Optional or Required", Signing);
         Require(
             Signing == SwimSigning.None || !Config.DownIsFinal,
@@ -174,7 +176,6 @@ public sealed partial record SwimNodeOptions
     private void RequireAcceptedNames()
     {
         const string Field = nameof(AcceptedClusterNames);
-        RequireNoNull(AcceptedClusterNames, Field);
         var count = AcceptedClusterNames.Count;
         Require(
             count <= MaxAcceptedNames,
@@ -194,7 +195,6 @@ public sealed partial record SwimNodeOptions
 
     private void RequireKeys()
     {
-        RequireNoNull(Keys, nameof(Keys));
         Require(
             Keys.Count <= MaxKeysRead,
             nameof(Keys),
@@ -206,6 +206,23 @@ public sealed partial record SwimNodeOptions
             nameof(Keys),
             $"must have each key once, but the one with the id {repeated?.Id} is repeated"
         );
+        Require(
+            KeyProvider is null || Keys.Count == 0,
+            nameof(KeyProvider),
+            "must be null where there are Keys"
+        );
+        Require(
+            Enum.IsDefined(Encryption),
+            nameof(Encryption),
+            "must be Required, Preferred or Accepted",
+            Encryption
+        );
+        Require(
+            HasKeys || WantedEncryption is null,
+            nameof(Encryption),
+            $"is {Encryption}, but there are no keys. Set Keys ('swim keygen' makes one), or leave Encryption out"
+        );
+        RequireDuration(KeyRetention, nameof(KeyRetention));
     }
 
     private void RequireWireProtocol() =>
@@ -224,9 +241,8 @@ public sealed partial record SwimNodeOptions
 
     private void RequireHandlers()
     {
-        RequireNoNull(QueryHandlers?.Values, nameof(QueryHandlers));
         Require(
-            !QueryHandlers!.ContainsKey(PingQuery),
+            !QueryHandlers.ContainsKey(PingQuery),
             nameof(QueryHandlers),
             $"must not contain {PingQuery}, which every node answers by itself"
         );

@@ -74,8 +74,8 @@ public sealed partial record SwimNodeOptions
     /// The cluster's encryption keys, at most 16. The first key encrypts packets, and all are accepted.
     /// </summary>
     /// <remarks>
-    /// Without keys, which is the default, packets are not encrypted, and any sender that can reach the port
-    /// can claim anything about any member.
+    /// Without keys, any sender that reaches the port can act as a member. So a node that other machines can reach
+    /// starts only with keys, or if <see cref="AcknowledgedChecks"/> has <c>no-key</c>.
     /// </remarks>
     public IReadOnlyList<SwimKey> Keys { get; init; } = [];
 
@@ -339,8 +339,8 @@ public sealed partial record SwimNodeOptions
     public string? NodeName { get; init; }
 
     /// <summary>
-    /// The ids of the production checks, such as <c>no-key</c>, whose findings are deliberate. They cause no
-    /// warning and no hint, and do not fail <c>swim doctor</c>.
+    /// The ids of the production checks, such as <c>no-key</c>, whose findings are deliberate. They do not
+    /// prevent startup, cause no warning and no hint, and do not fail <c>swim doctor</c>.
     /// </summary>
     public IReadOnlyList<string> AcknowledgedChecks { get; init; } = [];
 
@@ -358,9 +358,6 @@ public sealed partial record SwimNodeOptions
     /// <summary>The log of a running node, in place of one from the factory.</summary>
     internal ILogger? Logger { get; init; }
 
-    /// <summary>The messenger that a service has made before its node. The node makes its own if this is null.</summary>
-    internal IServiceContext? Context { get; init; }
-
     internal static TimeSpan DefaultLeaveTimeout => TimeSpan.FromSeconds(2);
 
     internal SwimEncryption? WantedEncryption { get; init; }
@@ -371,11 +368,10 @@ public sealed partial record SwimNodeOptions
     /// <summary>Decides by their tags which members may see the pages of this one and control its jobs; null if all may.</summary>
     internal Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; init; }
 
-    /// <summary>Whether a service has left the endpoint at its default, which only one machine reaches.</summary>
-    internal bool HasDefaultBind { get; init; }
-
-    /// <summary>Warnings about the settings from which these options were made. The node logs them when it starts.</summary>
-    internal IReadOnlyList<string> Warnings { get; init; } = [];
+    /// <summary>Whether other machines may reach the member, directly or through the address that it advertises.</summary>
+    internal bool IsReachable =>
+        !IPAddress.IsLoopback(BindEndPoint.Address)
+        || (AdvertiseEndPoint is { } advertised && !IPAddress.IsLoopback(advertised.Address));
 
     internal bool HasKeys => Keys.Count > 0 || KeyProvider is not null;
 
@@ -392,7 +388,8 @@ public sealed partial record SwimNodeOptions
     internal static bool IsIPv4(IPAddress address) =>
         address.AddressFamily == AddressFamily.InterNetwork || address.IsIPv4MappedToIPv6;
 
-    internal SwimNodeOptions Warning(string text) => this with { Warnings = [.. Warnings, text] };
+    internal bool Acknowledges(ProductionCheck check) =>
+        AcknowledgedChecks.Contains(check.Id, StringComparer.OrdinalIgnoreCase);
 
     internal ILogger CreateLogger() => Logger ?? LoggerFactory.CreateLogger(MemberLogs.Category);
 }

@@ -71,14 +71,19 @@ internal static class MachineAddresses
     /// <exception cref="ArgumentException">Only the user can tell; the message lists the addresses to choose from.</exception>
     public static (IPEndPoint Bind, IPEndPoint Advertised) Choose(
         SwimNodeOptions options,
-        bool getsSeeds = false
+        bool getsSeeds = false,
+        OptionNames? names = null
     )
     {
         var bind = options.BindEndPoint;
         var port = options.IsPortOptional ? 0 : bind.Port;
         var advertised = options.ChoosesAddress
             ? new IPEndPoint(
-                First(options, getsSeeds || options.Seeds.Count + options.SeedProviders.Count > 0),
+                First(
+                    options,
+                    getsSeeds || options.Seeds.Count + options.SeedProviders.Count > 0,
+                    names ?? OptionNames.OfNode
+                ),
                 port
             )
             : options.AdvertiseEndPoint ?? new IPEndPoint(bind.Address, port);
@@ -114,7 +119,7 @@ internal static class MachineAddresses
         }
     }
 
-    private static IPAddress First(SwimNodeOptions options, bool hasSeeds)
+    private static IPAddress First(SwimNodeOptions options, bool hasSeeds, OptionNames names)
     {
         var all = (options.ListAddresses ?? List)(
             options.Seeds.Select(seed => seed.Literal?.Address).OfType<IPAddress>()
@@ -137,7 +142,7 @@ internal static class MachineAddresses
                 || options.AdvertiseWithin is not { } within
                 || within.Contains('/')
                 || Interfaces().Any(network => network.Name == within),
-            nameof(options.AdvertiseWithin),
+            names.AdvertiseWithin,
             $"must be an address, a network or an interface of this machine, but is '{options.AdvertiseWithin}'. It has {string.Join(", ", all)}"
         );
 
@@ -151,7 +156,7 @@ internal static class MachineAddresses
                 || best[0].IsBridge
                 || options.AdvertiseWithin is not null
                 || hasSeeds,
-            nameof(options.AdvertiseEndPoint),
+            names.Advertise,
             $"must be set when listening on {options.BindEndPoint.Address}, because this machine has several addresses: {string.Join(", ", best)}. Choose the one that the other members can reach"
         );
 

@@ -53,7 +53,9 @@ internal sealed class SwimCacheInstance(IHost host, int instances) : ICacheInsta
 
     public static async Task<IHost> StartHostAsync(CacheSetup setup, Action<ISwimBuilder> addCache)
     {
-        string[] seeds = setup.FirstAddress is { } seed ? [$"--Swim:Seeds={seed}"] : [];
+        string[] seeds = setup.FirstAddress is { } seed
+            ? [$"--Swim:Seeds={seed}"]
+            : ["--Swim:AcknowledgedChecks=no-seeds"];
         var builder = new HostApplicationBuilder(
             new HostApplicationBuilderSettings
             {

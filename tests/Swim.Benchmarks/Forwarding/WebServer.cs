@@ -52,6 +52,7 @@ internal static class WebServer
         builder.Configuration["Swim:Bind"] = "127.0.0.1:0";
         builder.Configuration["Swim:Keys"] = setup.Key;
         builder.Configuration["Swim:Seeds"] = setup.Seed;
+        builder.Configuration["Swim:AcknowledgedChecks"] = "no-key,no-seeds";
         builder.Configuration[$"Swim:Tags:{WeightTag}"] = setup.Seed is null ? "1" : "0";
         builder
             .Services.AddSwim()

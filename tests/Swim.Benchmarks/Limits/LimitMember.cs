@@ -54,6 +54,7 @@ internal sealed class LimitMember(IServiceProvider services, IConnectionMultiple
         builder.Configuration["Swim:Bind"] = "127.0.0.1:0";
         builder.Configuration["Swim:Keys"] = setup.Key;
         builder.Configuration["Swim:Seeds"] = setup.Seed;
+        builder.Configuration["Swim:AcknowledgedChecks"] = "no-key,no-seeds";
         builder.Services.AddSwim().AddClusterRateLimits();
         using var host = builder.Build();
         await host.StartAsync();

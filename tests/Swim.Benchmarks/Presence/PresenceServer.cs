@@ -43,6 +43,7 @@ internal sealed class PresenceServer(WebApplication app)
         builder.Configuration["Swim:Bind"] = "127.0.0.1:0";
         builder.Configuration["Swim:Keys"] = setup.Key;
         builder.Configuration["Swim:Seeds"] = setup.Seed;
+        builder.Configuration["Swim:AcknowledgedChecks"] = "no-key,no-seeds";
         builder.Services.AddSingleton<IUserIdProvider, QueryUsers>().AddSignalR();
         var swim = builder.Services.AddSwim();
 

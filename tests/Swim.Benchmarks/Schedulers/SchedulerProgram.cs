@@ -57,6 +57,8 @@ internal static class SchedulerProgram
             .AddSwim(options =>
             {
                 options.Bind = "127.0.0.1:0";
+                options.AcknowledgedChecks.Add("no-key");
+                options.AcknowledgedChecks.Add("no-seeds");
                 Array.ForEach(setup.Seeds, options.Seeds.Add);
             })
             .AddClusterJob<SwimJob>(job => job.Schedule = $"{PeriodSeconds}s");

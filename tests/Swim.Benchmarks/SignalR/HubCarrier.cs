@@ -152,6 +152,8 @@ internal sealed class HubCarrier : ICarrier
         void Configure(SwimOptions options)
         {
             options.Bind = "127.0.0.1:0";
+            options.AcknowledgedChecks.Add("no-key");
+            options.AcknowledgedChecks.Add("no-seeds");
 
             if (port is not null)
             {

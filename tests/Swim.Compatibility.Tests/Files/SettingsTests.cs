@@ -33,8 +33,7 @@ public sealed class SettingsTests
             .Bind(builder.Configuration.GetSection(SwimOptions.SectionName))
             .Configure(options =>
             {
-                // Keys are either here or in a file, and no member answers at the seeds.
-                options.Keys.Clear();
+                // No member answers at the seeds.
                 options.Seeds.Clear();
                 options.SeedsFile = null;
                 options.AcknowledgedChecks.Add("no-seeds");

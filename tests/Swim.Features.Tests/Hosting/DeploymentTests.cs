@@ -159,7 +159,7 @@ public sealed class DeploymentTests
                 .AddSwim(options => options.ConfigureNode = made => node = made)
                 .Bind(TestHost.Configuration(settings))
         );
-        host.Services.GetRequiredService<IStartupValidator>().Validate();
+        _ = host.Services.GetMemberSettings("");
         Assert.Equal((bound, "peer-list-0"), (node!.BindEndPoint.ToString(), node.Name));
     }
 

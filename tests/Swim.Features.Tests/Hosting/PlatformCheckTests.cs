@@ -23,7 +23,7 @@ public sealed class PlatformCheckTests
         var swim = host.Builder.Services.AddSwim(options =>
         {
             // The member listens on loopback and has no seeds, so that it opens no port to the network and sends nothing.
-            options.Bind = "127.0.0.1:0";
+            TestHost.OnLoopback(options);
             options.Advertise = difference == "loopback" ? null : "192.0.2.1:7946";
         });
 

@@ -17,28 +17,23 @@ public sealed class SlipTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("SWIM_KEYS_FILE=FILE", "No member reads SWIM_KEYS_FILE")]
-    [InlineData("Swim.Keys.0=" + Key, "No member reads Swim.Keys.0")]
     [InlineData("Swim:KeysFile=FILE|Swim:MembersFile=FILE", "MembersFile and KeysFile name one file")]
     [InlineData("Swim:SeedsFile=FILE|Swim:MembersFile=FILE", "MembersFile and SeedsFile name one file")]
     [InlineData("Swim:Bind=eth0", "set Bind to :7946 and Advertise to eth0")]
     public async Task What_would_cost_keys_or_a_file_stops_the_start(string settings, string message)
     {
         using var host = Create(settings);
-        var refused = await Assert.ThrowsAnyAsync<Exception>(() => host.StartAsync(Deadline.Token));
-        Assert.True(refused is OptionsValidationException or ArgumentException, refused.ToString());
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            host.StartAsync(Deadline.Token)
+        );
         Assert.Contains(message, refused.Message);
     }
 
     [Theory]
-    [InlineData("Swim_Seeds=a", "No member reads Swim_Seeds. Did you mean Swim:Seeds")]
-    [InlineData("Swim:Keys=", "Keys is empty")]
-    [InlineData("Swim:ClusterName=prod\r", "Write prod alone")]
-    [InlineData("Swim:Tags=zone=eu-1 role=web", "Write commas between tags")]
-    [InlineData("Swim:Tags=\"zone=eu-1,role=web\"", "and no quotes")]
-    [InlineData("Swim:KeysFile=FILE|Swim:Encryption=1", "stands for Preferred")]
+    [InlineData("Swim_Seeds=a", "No member reads Swim_Seeds. Did you mean Swim__Seeds")]
+    [InlineData("SWIM_KEYS_FILE=FILE", "No member reads SWIM_KEYS_FILE")]
+    [InlineData("Swim.Keys.0=" + Key, "No member reads Swim.Keys.0")]
     [InlineData("Swim:Tags=note=two words,role=web", null)]
-    [InlineData("Swimm:KeysFile=FILE", "No member reads Swimm:KeysFile")]
     [InlineData("SWIM_SEEDS=a|Swim:IgnoredSettings=SWIM_SEEDS|SWIM_API_KEYS=b|Vault:Keys=c", null)]
     [InlineData("Swim:Keys=" + Key + " # as keygen prints it", null)]
     [InlineData("Swim:KeysFile=FILE\r", null)]
@@ -91,7 +86,9 @@ public sealed class SlipTests : IDisposable
             "Swim:KeysFile=FILE",
             swim => swim.Configure(options => options.Keys.Add(Key))
         );
-        var refused = await Assert.ThrowsAsync<ArgumentException>(() => host.StartAsync(Deadline.Token));
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            host.StartAsync(Deadline.Token)
+        );
         Assert.Contains("Set one of them", refused.Message);
     }
 
@@ -162,7 +159,7 @@ public sealed class SlipTests : IDisposable
     private TestHost Create(string settings, Action<ISwimBuilder>? add = null)
     {
         File.WriteAllText(_folder["file"], Key);
-        var values = $"Swim:Bind=127.0.0.1:0|{settings}"
+        var values = $"Swim:Bind=127.0.0.1:0|Swim:AcknowledgedChecks=no-key,no-seeds|{settings}"
             .Replace("=FILE", $"={_folder["file"]}")
             .Split('|')
             .Select(each => each.Split('=', 2))

@@ -146,7 +146,6 @@ public sealed class TestIsolationTests : NodeTests
                 ("Swim:Bind", $"{address}"),
                 ("Swim:Advertise", $"{address}"),
                 ("Swim:Seeds:0", $"{address}"),
-                ("Swim:Seeds:1:Host", "a section"),
                 ("Swim:SeedsFile", Folder["seeds"]),
                 ("Swim:MembersFile", Folder["members"]),
                 ("Swim:KeysFile", Folder["keys"]),

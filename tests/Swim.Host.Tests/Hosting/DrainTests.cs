@@ -90,7 +90,7 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public void A_member_without_tags_cannot_drain()
+    public async Task A_member_without_tags_cannot_drain()
     {
         using var host = TestHost.Create(member =>
             member.Configure(options =>
@@ -104,9 +104,7 @@ public sealed class DrainTests
                     };
             })
         );
-        var options = host.Services.GetRequiredService<IOptions<SwimOptions>>();
-        var exception = Assert.Throws<OptionsValidationException>(() => options.Value);
-        Assert.Contains("DrainTime", exception.Message);
+        Assert.Contains("DrainTime", await host.RefusalAsync());
     }
 
     /// <summary>Another service of the host, such as its server.</summary>

@@ -18,7 +18,7 @@ public sealed class HandoverTests : NodeTests
             {
                 services.AddSwim(options => options.Seeds.Add($"{old.LocalEndPoint}"));
                 services.AddHealthChecks().AddSwim();
-                services.Configure<SwimOptions>(options => options.Bind = "127.0.0.1:0");
+                services.Configure<SwimOptions>(TestHost.OnLoopback);
             })
             .StartedAsync();
         await Deadline.PollAsync(

@@ -28,6 +28,7 @@ public sealed class HostingTests
     {
         var configuration = TestHost.Configuration(
             ("Swim:Bind", "127.0.0.1:0"),
+            ("Swim:AcknowledgedChecks", "no-key,no-seeds"),
             ("Swim:Preset", "Wan"),
             ("Swim:Seeds:0", "127.0.0.1:9"),
             ("Swim:Seeds:1", "seed.example.org:7946"),
@@ -75,7 +76,8 @@ public sealed class HostingTests
         var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
             host.StartAsync(Deadline.Token)
         );
-        Assert.StartsWith($"Swim 'blue': {field.Split(':')[0]} ", refused.Message);
+        Assert.StartsWith("Swim 'blue' cannot start:", refused.Message);
+        Assert.Contains($"- {field.Split(':')[0]} ", refused.Message);
     }
 
     [Theory]
@@ -107,6 +109,7 @@ public sealed class HostingTests
             services.AddSwim(options =>
             {
                 options.Bind = "0.0.0.0:0";
+                options.AcknowledgedChecks.Add("no-seeds");
                 options.ConfigureNode = node =>
                     node with
                     {
@@ -121,7 +124,7 @@ public sealed class HostingTests
         var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
             host.StartAsync(Deadline.Token)
         );
-        Assert.Contains("Swim: Advertise must be set", refused.Message);
+        Assert.Contains("- Advertise must be set", refused.Message);
     }
 
     [Fact]

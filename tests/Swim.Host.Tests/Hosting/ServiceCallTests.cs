@@ -139,34 +139,6 @@ public sealed partial class ServiceCallTests : NodeTests
         Assert.Equal("3 5", string.Join(' ', await received.Task.Within("the handler runs")));
     }
 
-    [Theory]
-    [InlineData("PrivatePages keeps no member out")]
-    [InlineData("Messaging has no effect in ConfigureNode")]
-    public async Task A_setting_without_an_effect_is_logged(string warning)
-    {
-        await using var host = await TestHost
-            .Create(swim =>
-                swim.Configure(options =>
-                {
-                    if (warning.StartsWith("PrivatePages"))
-                    {
-                        options.PrivatePages = true;
-                    }
-                    else
-                    {
-                        options.ConfigureNode = node =>
-                            node with
-                            {
-                                Messaging = new() { MaxConnections = 7 },
-                            };
-                    }
-                })
-            )
-            .StartedAsync();
-
-        await host.Log.SaysAsync(warning);
-    }
-
     [JsonSerializable(typeof(int[]))]
     private sealed partial class SizesJson : JsonSerializerContext;
 

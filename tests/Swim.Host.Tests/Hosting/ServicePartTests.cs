@@ -48,29 +48,6 @@ public sealed class ServicePartTests : NodeTests
         Assert.Equal(["a:1", "b:2"], AddressText.Entries("a:1 # the first\nb:2"));
 
     [Fact]
-    public void A_value_that_code_replaced_does_not_count_as_configured()
-    {
-        var report = new SettingsReport();
-
-        report.NoteValue("Bind", "10.0.0.1:1");
-
-        Assert.True(report.IsConfigured("Bind", "10.0.0.1:1"));
-        Assert.False(report.IsConfigured("Bind", "10.0.0.2:1"));
-    }
-
-    [Fact]
-    public void Settings_are_not_checked_again_once_they_have_passed()
-    {
-        using var services = new ServiceCollection().AddSwim().Services.BuildServiceProvider();
-        var validator = new SwimOptionsValidator("", services);
-        var wrong = new SwimOptions { MinimumMembers = 0 };
-
-        Assert.True(validator.Validate("", wrong).Failed);
-        Assert.True(validator.Validate("", new SwimOptions()).Succeeded);
-        Assert.True(validator.Validate("", wrong).Skipped);
-    }
-
-    [Fact]
     public void A_handler_without_a_name_is_refused_when_it_is_added() =>
         Assert.Throws<ArgumentException>(
             "name",

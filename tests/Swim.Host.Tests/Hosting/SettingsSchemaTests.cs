@@ -71,10 +71,10 @@ public sealed class SettingsSchemaTests
         """{ "JoinTimeout": null, "SeedRefreshPeriod": "", "JoinRetryMax": "2.5", "//": "a comment" }"""
     )]
     [InlineData("""{ "blue": { "ClusterName": "blue", "RecordingMaxBytes": 1000000 } }""")]
-    public void What_the_schema_accepts_the_binder_reads_without_a_warning(string json)
+    public void What_the_schema_accepts_the_binder_reads(string json)
     {
         Assert.True(IsValid(json));
-        Assert.Empty(Read(json).Report.Problems);
+        Assert.Null(Record.Exception(Read(json).ToNodeOptions));
     }
 
     [Theory]
@@ -90,9 +90,9 @@ public sealed class SettingsSchemaTests
     [InlineData("""{ "Name": ["web-1"] }""")]
     [InlineData("""{ "Tags": ["web"] }""")]
     [InlineData("""{ "ClusterName": "" }""")]
-    public void What_the_binder_warns_of_the_schema_refuses_also_for_a_named_member(string json)
+    public void What_the_binder_refuses_the_schema_refuses_also_for_a_named_member(string json)
     {
-        Assert.NotEmpty(Read(json).Report.Problems);
+        Assert.Throws<ArgumentException>(Read(json).ToNodeOptions);
         Assert.False(IsValid(json));
         Assert.False(IsValid($$"""{ "blue": {{json}} }"""));
     }
@@ -119,12 +119,8 @@ public sealed class SettingsSchemaTests
         using var file = new MemoryStream(Encoding.UTF8.GetBytes(FileWith(section)));
         var configuration = new ConfigurationBuilder().AddJsonStream(file).Build();
         var options = new SwimOptions();
-        SettingsBinder.Read(
-            configuration.GetSection("Swim"),
-            options,
-            [SettingsSource.DefaultOf("blue")],
-            isChosen: false
-        );
+        using var services = new ServiceCollection().AddSwim("blue").Services.BuildServiceProvider();
+        SettingsBinder.Read(configuration.GetSection("Swim"), options, services);
         return options;
     }
 }

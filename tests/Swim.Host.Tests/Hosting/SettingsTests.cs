@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Swim.Host.Tests.Hosting;
 
-/// <summary>Settings as people type them are understood, or stop the start with what to write.</summary>
+/// <summary>Settings as people type them are understood.</summary>
 public sealed class SettingsTests
 {
     private const string Key = "Gx6yw8pgqsjtl7UrJA7h6EabiIDzxwng3GwoBGfeeno=";
@@ -24,7 +24,6 @@ public sealed class SettingsTests
     [InlineData("seeds= a:1; b:7946 ,")]
     [InlineData("SEEDS=[\"a:1\", \"b\"]")]
     [InlineData("Seeds:0=a:1 b")]
-    [InlineData("Seeds=a:1|Seeds:0=b")]
     public void One_text_is_a_list(string settings) =>
         Assert.Equal("a:1 b:7946", string.Join(' ', Read(settings).ToNodeOptions().Seeds));
 
@@ -53,79 +52,6 @@ public sealed class SettingsTests
         );
 
     [Fact]
-    public void Every_duration_has_bounds_and_is_named_beyond_them() =>
-        Assert.All(
-            from setting in typeof(SwimOptions).GetProperties()
-            where setting.PropertyType.IsInstanceOfType(TimeSpan.Zero)
-            from days in (int[])[-1, 60]
-            select (setting, days),
-            wrong =>
-            {
-                var options = new SwimOptions();
-                wrong.setting.SetValue(options, TimeSpan.FromDays(wrong.days));
-                Assert.StartsWith(
-                    wrong.setting.Name,
-                    Assert.Throws<ArgumentException>(options.ToNodeOptions).Message
-                );
-            }
-        );
-
-    [Theory]
-    [InlineData("KeyFile=cluster.keys", "Swim:KeyFile is not a setting. Did you mean KeysFile?")]
-    [InlineData("Key=" + Key, "Did you mean Keys?")]
-    [InlineData("KeysFile=" + Key, "KeysFile must be a file that exists")]
-    [InlineData("Keys:0=", "Entry 1 of Keys is invalid")]
-    [InlineData("Encryption=required", "Encryption is Required, but there are no keys")]
-    [InlineData("Encryption=Preferred", "Encryption is Preferred, but there are no keys")]
-    [InlineData("Bind=010.0.0.5", "but is '010.0.0.5'")]
-    [InlineData("Seeds=fd00::1:7946", "[fd00::1]:7946")]
-    public void What_would_leave_packets_plain_or_names_no_address_stops_the_start_and_shows_no_key(
-        string settings,
-        string message
-    )
-    {
-        var refused = Assert.Throws<OptionsValidationException>(() => Read(settings));
-        Assert.Contains(message, refused.Message);
-        Assert.DoesNotContain(Key, refused.Message);
-    }
-
-    [Fact]
-    public void Every_option_is_a_setting_in_any_case()
-    {
-        foreach (
-            var name in typeof(SwimOptions)
-                .GetProperties()
-                .Select(each => each.Name)
-                .Except(["ConfigureNode"])
-        )
-        {
-            var typed = System.Text.Json.JsonNamingPolicy.SnakeCaseUpper.ConvertName(name);
-            var options = new SwimOptions();
-            var section = TestHost.Configuration(($"Swim:{typed}:too:deep", "1")).GetSection("Swim");
-            SettingsBinder.Read(section, options, [], isChosen: true);
-            var messages = options.Report.Problems.Select(problem => problem.Message);
-            Assert.Contains(
-                "is a list or a section",
-                Assert.Single(messages.Concat(options.Report.NestedEntries.Select(entry => entry.Message)))
-            );
-        }
-    }
-
-    [Theory]
-    [InlineData("Keys")]
-    [InlineData("bleu:Keys")]
-    public void Keys_that_no_member_reads_stop_the_start(string name)
-    {
-        var refused = Assert.Throws<OptionsValidationException>(() =>
-            Read(
-                $"{name}={Key}",
-                services => services.AddSwim().Bind(TestHost.Configuration().GetSection("Swimm"))
-            )
-        );
-        Assert.Contains($"No member reads Swim:{name}", refused.Message);
-    }
-
-    [Fact]
     public void A_mistake_in_settings_that_are_read_again_throws_at_no_caller()
     {
         var settings = (IConfigurationRoot)TestHost.Configuration(("Swim:Name", "a"));
@@ -140,30 +66,6 @@ public sealed class SettingsTests
         settings.Reload();
         Assert.Equal("b", options.CurrentValue.Name);
     }
-
-    [Fact]
-    public void A_wish_for_encryption_in_code_needs_keys_too()
-    {
-        Assert.Throws<OptionsValidationException>(() =>
-            Read(
-                "Name=a",
-                services => services.AddSwim(options => options.Encryption = SwimEncryption.Required)
-            )
-        );
-        Assert.Throws<ArgumentException>(
-            (TestCluster.Options with { Encryption = SwimEncryption.Required }).Validate
-        );
-    }
-
-    [Fact]
-    public void A_program_that_uses_the_binder_of_dotnet_still_starts_and_has_the_last_word() =>
-        Assert.Equal(
-            "own",
-            Read(
-                "Name=a",
-                services => services.Configure<SwimOptions>(TestHost.Configuration(("Name", "own")))
-            ).Name
-        );
 
     [Fact]
     public void A_section_that_the_program_chose_takes_the_place_of_the_usual_one() =>
@@ -208,6 +110,8 @@ public sealed class SettingsTests
         before?.Invoke(services);
         services.AddSwim();
         using var provider = services.BuildServiceProvider();
-        return provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(member);
+        var options = provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(member);
+        _ = options.ToNodeOptions();
+        return options;
     }
 }

@@ -13,6 +13,7 @@ internal sealed class TestCluster : IAsyncDisposable
         new()
         {
             BindEndPoint = new IPEndPoint(IPAddress.Loopback, 0),
+            AcknowledgedChecks = ["no-key"],
             Config = Patient,
             LeaveTimeout = Deadline.Generous,
             JoinRetryMin = TimeSpan.FromMilliseconds(100),

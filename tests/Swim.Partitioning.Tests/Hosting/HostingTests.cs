@@ -99,7 +99,7 @@ public sealed class HostingTests
             {
                 builder
                     .Services.AddSwim(name)
-                    .Configure(options => options.Bind = "127.0.0.1:0")
+                    .Configure(TestHost.OnLoopback)
                     .AddOwnership()
                     .AddOwnership(options => options.Strategy = OwnershipStrategy.BoundedRing);
             }

@@ -13,13 +13,16 @@ public static class StoredSettings
     /// <summary>Returns the value of each option after the <c>appsettings.json</c> in a folder was bound.</summary>
     public static Dictionary<string, string> Read(string folder)
     {
-        // The path of the keys is relative to the folder in which the service runs.
         var configuration = new ConfigurationBuilder()
             .AddJsonFile(Path.Combine(folder, "appsettings.json"))
-            .AddInMemoryCollection([new("Swim:KeysFile", Path.Combine(folder, "keys"))])
             .Build();
         var services = new ServiceCollection();
-        services.AddSwim().Bind(configuration.GetSection(SwimOptions.SectionName));
+
+        // The path of the keys is relative to the folder in which the service runs.
+        services
+            .AddSwim()
+            .Bind(configuration.GetSection(SwimOptions.SectionName))
+            .Configure(options => options.KeysFile = Path.Combine(folder, options.KeysFile!));
         using var provider = services.BuildServiceProvider();
         return ValuesOf(provider.GetRequiredService<IOptions<SwimOptions>>().Value);
     }

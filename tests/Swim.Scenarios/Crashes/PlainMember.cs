@@ -16,6 +16,7 @@ internal static class PlainMember
             {
                 BindEndPoint = IPEndPoint.Parse($"{settings[0]}:7946"),
                 Seeds = [SeedAddress.Parse($"{Network.AddressOf(0)}:7946")],
+                AcknowledgedChecks = ["no-key"],
                 FastCrashDetection = bool.Parse(settings[1]),
             }
         );

@@ -56,6 +56,7 @@ internal sealed class Cluster(string name, Setup setup, string logs) : ProcessCl
         [
             $"--Swim:Bind={Network.AddressOf(machine)}:7946",
             $"--Swim:Seeds={string.Join(',', seeds)}",
+            "--Swim:AcknowledgedChecks=no-key",
             $"--Swim:StrictGuarantees={setup.IsStrict}",
             $"--{JobMember.WitnessSetting}={Witness?.ConnectionString}",
         ];

@@ -40,6 +40,7 @@ internal sealed class Instance : ChildProcess
             $"--Urls={UrlOf(backend, machine)}",
             $"--Swim:Bind={Network.AddressOf(machine)}:{port}",
             $"--Swim:Seeds={Network.AddressOf(0)}:{port}",
+            "--Swim:AcknowledgedChecks=no-key",
         ];
         return new Instance(command, backend, machine);
     }

@@ -35,6 +35,7 @@ internal sealed class Cluster(IReadOnlyList<string> programs, bool signs) : Proc
             PlatformMember.Command,
             $"--Swim:Name={name}",
             "--Swim:KeysFile=keys",
+            "--Swim:AcknowledgedChecks=no-seeds",
             "--Swim:MembersFile=members",
             $"--Swim:Signing={(signs ? "Required" : "None")}",
             "--Swim:RecordingPath=member.swimrec",

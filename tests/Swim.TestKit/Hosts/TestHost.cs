@@ -67,7 +67,7 @@ public class TestHost : IHost, IAsyncDisposable
     /// <summary>Gives a member a free loopback port, <see cref="Nodes.Patient"/>, and the seeds that are not null.</summary>
     public static void Quicken(SwimOptions options, params ISwimCluster?[] seeds)
     {
-        options.Bind = "127.0.0.1:0";
+        OnLoopback(options);
         options.ConfigureNode = node => node with { Config = Nodes.Patient };
         options.LeaveTimeout = Deadline.Generous;
         options.JoinRetryMax = TimeSpan.FromMilliseconds(200);
@@ -76,6 +76,14 @@ public class TestHost : IHost, IAsyncDisposable
         {
             options.Seeds.Add(seed.LocalEndPoint.ToString());
         }
+    }
+
+    /// <summary>Gives a member a free loopback port, and lets it start without seeds and without a key.</summary>
+    public static void OnLoopback(SwimOptions options)
+    {
+        options.Bind = "127.0.0.1:0";
+        options.AcknowledgedChecks.Add("no-key");
+        options.AcknowledgedChecks.Add("no-seeds");
     }
 
     /// <summary>A configuration of these values.</summary>

@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
+using Swim.Web.DataProtection;
 
 namespace Swim.Web.Tests.DataProtection;
 
@@ -21,7 +22,7 @@ public sealed class FormerKeysTests : IDisposable
         var login = await before.LogInAsync("ann");
         var old = before.KeyIds.Single();
 
-        await using var one = await LoginSite.StartAsync(At("old") with { DefaultKeys = _folder["profile"] });
+        await using var one = await LoginSite.StartAsync(Importing);
         await using var two = await LoginSite.StartAsync(At("new") with { Seed = one });
 
         Assert.Equal("ann", await one.UserOfAsync(login));
@@ -40,7 +41,7 @@ public sealed class FormerKeysTests : IDisposable
         await using var other = await LoginSite.StartAsync(InProfile("other"));
         var foreign = await other.LogInAsync("bob");
 
-        await using var one = await LoginSite.StartAsync(At("old") with { DefaultKeys = _folder["profile"] });
+        await using var one = await LoginSite.StartAsync(Importing);
 
         Assert.Equal("anonymous", await one.UserOfAsync(revoked));
         Assert.Equal("anonymous", await one.UserOfAsync(foreign));
@@ -57,7 +58,7 @@ public sealed class FormerKeysTests : IDisposable
         await using var one = await LoginSite.StartAsync(
             At("old") with
             {
-                DefaultKeys = _folder["profile"],
+                Profile = _folder["profile"],
                 Directory = _folder["keys"],
                 Protection = builder =>
                     builder.ProtectKeysWithCertificate(certificate).ImportDefaultKeysToSwim(),
@@ -71,12 +72,20 @@ public sealed class FormerKeysTests : IDisposable
         );
     }
 
-    [Fact]
-    public async Task A_ring_with_a_directory_takes_the_default_keys_only_on_request_and_says_so_while_it_is_new()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_ring_takes_the_default_keys_only_on_request_and_says_so_while_it_is_new(
+        bool hasDirectory
+    )
     {
         await using var staging = await LoginSite.StartAsync(InProfile("old"));
         var login = await staging.LogInAsync("ann");
-        var production = At("old") with { DefaultKeys = _folder["profile"], Directory = _folder["keys"] };
+        var production = At("old") with
+        {
+            Profile = _folder["profile"],
+            Directory = hasDirectory ? _folder["keys"] : null,
+        };
 
         Assert.Equal(("anonymous", true), await RunAsync(production));
         Assert.Equal(("anonymous", false), await RunAsync(production));
@@ -105,30 +114,22 @@ public sealed class FormerKeysTests : IDisposable
         }
     }
 
-    [Theory]
-    [InlineData("Production", false, true)]
-    [InlineData("Production", true, false)]
-    [InlineData("Development", false, false)]
-    public async Task An_import_that_was_not_requested_is_a_warning_outside_Development(
-        string environment,
-        bool isRequested,
-        bool warns
-    )
+    [Fact]
+    public async Task The_keys_that_a_platform_provides_are_imported_instead_of_those_in_the_profile()
     {
-        await using var staging = await LoginSite.StartAsync(InProfile("old"));
-        await staging.LogInAsync("ann");
+        await using var before = await LoginSite.StartAsync(InProfile("old"));
+        var login = await before.LogInAsync("ann");
+        var configuration = TestHost.Configuration((DefaultKeys.ReadOnlySetting, _folder["profile"]));
 
         await using var site = await LoginSite.StartAsync(
-            At("old") with
+            Importing with
             {
-                DefaultKeys = _folder["profile"],
-                Environment = environment,
-                Protection = isRequested ? keys => keys.ImportDefaultKeysToSwim() : null,
+                Profile = _folder["empty"],
+                BeforeSwim = keys => keys.Services.AddSingleton(configuration),
             }
         );
-        await site.Services.GetMemberContext("").FlushLogAsync().Within("the log is written");
 
-        Assert.Equal((true, warns), (site.HasLogged(107), site.HasLogged(110)));
+        Assert.Equal("ann", await site.UserOfAsync(login));
     }
 
     [Fact]
@@ -136,7 +137,7 @@ public sealed class FormerKeysTests : IDisposable
     {
         await File.WriteAllTextAsync(_folder["bad.xml"], "<key><SECRET", Deadline.Token);
 
-        await using var one = await LoginSite.StartAsync(new() { DefaultKeys = _folder[""] });
+        await using var one = await LoginSite.StartAsync(new() { Profile = _folder[""] });
 
         await one.Log.SaysAsync($"{_folder[""]} cannot be read");
         Assert.DoesNotContain("SECRET", $"{one.Log}");
@@ -224,6 +225,13 @@ public sealed class FormerKeysTests : IDisposable
         Assert.NotSame(_repository, options.XmlRepository);
         Assert.Contains(options.XmlRepository!.GetAllElements(), element => element.Name == "note");
     }
+
+    private SiteSetup Importing =>
+        At("old") with
+        {
+            Profile = _folder["profile"],
+            Protection = keys => keys.ImportDefaultKeysToSwim(),
+        };
 
     private SiteSetup Both =>
         new() { Protection = builder => UseRepository(builder.SetApplicationName("Shop")) };

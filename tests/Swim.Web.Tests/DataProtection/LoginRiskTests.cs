@@ -12,24 +12,12 @@ public sealed class LoginRiskTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData("Staging", "shop", false)]
-    [InlineData("Production", "other", false)]
-    [InlineData("Production", "shop", true)]
-    public async Task Two_deployments_with_one_directory_and_no_names_get_a_warning(
-        string environment,
-        string cluster,
-        bool isFirstRunning
-    )
+    [Fact]
+    public async Task A_running_program_in_another_folder_that_is_no_member_is_a_warning()
     {
         await using var first = await LoginSite.StartAsync(Deployed("first"));
 
-        if (!isFirstRunning)
-        {
-            await first.DisposeAsync();
-        }
-
-        await using var second = await LoginSite.StartAsync(Deployed("second", environment, cluster));
+        await using var second = await LoginSite.StartAsync(Deployed("second"));
 
         Assert.Contains("SetApplicationName", await second.FindsAsync("login-name"));
     }
@@ -75,7 +63,7 @@ public sealed class LoginRiskTests : IDisposable
     [InlineData("Production", false, true)]
     [InlineData("Production", true, false)]
     [InlineData("Development", false, false)]
-    public async Task Loopback_without_a_key_is_a_warning_outside_development(
+    public async Task Logins_on_loopback_with_an_acknowledged_lack_of_a_key_are_a_warning_outside_development(
         string environment,
         bool hasKey,
         bool warns
@@ -159,12 +147,11 @@ public sealed class LoginRiskTests : IDisposable
         return (stranger.KeyIds.Single(), stranger.Protector.Protect("admin"));
     }
 
-    private SiteSetup Deployed(string folder, string environment = "Production", string cluster = "shop") =>
+    private SiteSetup Deployed(string folder, string environment = "Production") =>
         new()
         {
             Directory = _folder["keys"],
             ContentRoot = Directory.CreateDirectory(_folder[folder]).FullName,
             Environment = environment,
-            Swim = options => options.ClusterName = cluster,
         };
 }

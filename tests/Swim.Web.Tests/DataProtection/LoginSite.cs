@@ -20,8 +20,8 @@ internal sealed record SiteSetup
     public string? ContentRoot { get; init; }
     public string? Environment { get; init; }
 
-    /// <summary>Stands in for the folder in the user's profile, whose keys no test should see.</summary>
-    public string DefaultKeys { get; init; } = Path.Combine(AppContext.BaseDirectory, "no keys");
+    /// <summary>Stands in for ASP.NET Core's folder in the user's profile, which no test should use. By default there is no profile.</summary>
+    public string? Profile { get; init; }
     public bool HasClusterKey { get; init; } = true;
     public bool UsesSwim { get; init; } = true;
     public Action<SwimOptions>? Swim { get; init; }
@@ -53,7 +53,7 @@ internal sealed class LoginSite : TestWebHost
 
         if (setup.UsesSwim)
         {
-            Builder.Configuration[DefaultKeys.ReadOnlySetting] = setup.DefaultKeys;
+            Builder.Services.AddSingleton(new DefaultFolder(setup.Profile));
             _ = setup.Directory is { } directory
                 ? protection.PersistKeysToSwim(new DirectoryInfo(directory))
                 : protection.PersistKeysToSwim();

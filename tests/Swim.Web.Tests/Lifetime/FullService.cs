@@ -19,9 +19,8 @@ internal sealed class FullService : TestWebHost
 
     public FullService(FullService? seed = null, Action<ISwimBuilder>? configure = null)
     {
-        // The setting stands in for the folder in the user's profile, whose keys no test should see.
-        Builder.Configuration["ReadOnlyDataProtectionKeyDirectory"] =
-            new DataProtection.SiteSetup().DefaultKeys;
+        // The instances have no user profile, so that no test uses the keys there.
+        Builder.Services.AddSingleton(new Web.DataProtection.DefaultFolder(null));
         var services = Builder.Services;
         services.AddSingleton(Runs);
         services.AddHealthChecks().AddCheck("database", () => HealthCheckResult.Healthy(), ["ready"]);

@@ -54,7 +54,6 @@ internal sealed class TestIsolation(SwimTestCluster cluster, Action<SwimOptions>
         options.RecordingPath = null;
         options.JoinTimeout = null;
         options.DrainTime = TimeSpan.Zero;
-        options.Report.NestedEntries.Clear();
 
         if (options.ConfigureNode is { } configureNode)
         {

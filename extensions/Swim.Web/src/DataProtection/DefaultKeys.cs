@@ -29,61 +29,37 @@ internal sealed class DefaultKeys(
     private const int MaxKeys = 100;
 
     /// <summary>
-    /// Imports the keys if the application has asked for that, or has no key directory. A failure is only logged, because an application that never
-    /// used these keys must still start.
+    /// Imports the keys if the application has asked for that, and otherwise tells a new key ring that they exist. A failure is only logged,
+    /// because an application that never used these keys must still start.
     /// </summary>
-    /// <param name="readOnlyDirectory">The value of <see cref="ReadOnlySetting"/>.</param>
+    /// <param name="directory">The directory that ASP.NET Core would read; null if the user has no profile.</param>
     /// <param name="isRequested">Whether the application has called <c>ImportDefaultKeysToSwim</c>.</param>
-    /// <param name="isDevelopment">Whether the application runs on a developer's machine, where the import needs no warning.</param>
-    public void Import(string? readOnlyDirectory, bool isRequested, bool isDevelopment)
+    public void Import(string? directory, bool isRequested)
     {
-        // A separate key directory may be all that keeps this deployment apart from another deployment with the same account and name.
-        var mayTake = isRequested || store.DirectoryName is null;
-
-        if (!mayTake && store.Replica.Entries.Length > 0)
+        if (!isRequested && store.Replica.Entries.Length > 0)
         {
             return;
         }
 
-        var directory = DirectoryOf(readOnlyDirectory);
         var place = directory ?? "the registry";
 
         try
         {
             var keys = MissingKeysIn(directory);
 
-            if (mayTake)
+            if (isRequested)
             {
                 Import(keys, place);
-
-                if (keys.Count > 0 && !isRequested && !isDevelopment)
-                {
-                    KeyRingLog.DefaultKeysUnasked(logger, place);
-                }
             }
             else if (keys.Count > 0)
             {
-                KeyRingLog.DefaultKeysLeft(logger, store.DirectoryName!, keys.Count, place);
+                KeyRingLog.DefaultKeysLeft(logger, keys.Count, place);
             }
         }
         catch (Exception exception)
         {
             KeyRingLog.DefaultKeysUnread(logger, place, KeyRingStore.ReasonOf(exception));
         }
-    }
-
-    /// <summary>The directory that ASP.NET Core would choose; null if the user has no profile.</summary>
-    private static string? DirectoryOf(string? readOnlyDirectory)
-    {
-        if (!string.IsNullOrEmpty(readOnlyDirectory))
-        {
-            return readOnlyDirectory;
-        }
-
-        var isAppService = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("WEBSITE_INSTANCE_ID"));
-        return isAppService && Environment.GetEnvironmentVariable("HOME") is { Length: > 0 } home
-            ? Path.Combine(home, "ASP.NET", "DataProtection-Keys")
-            : FileSystemXmlRepository.DefaultKeyStorageDirectory?.FullName;
     }
 
     private static IReadOnlyCollection<XElement> Read(string directory) =>

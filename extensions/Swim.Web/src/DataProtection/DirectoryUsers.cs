@@ -1,60 +1,91 @@
+using Swim.Host;
+
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Records which deployments use a key directory under Swim's default application name, in small files called notes. ASP.NET Core's default name kept
-/// deployments apart by their folders, and Swim's does not. The notes are in a subfolder that no repository reads.
+/// Records which deployment of an application owns a key directory, in small files called notes. ASP.NET Core's default name kept deployments
+/// apart by their folders, and Swim's does not. The notes are in a subfolder that no repository reads. A failure to use them is ignored, because a
+/// directory that cannot be written is reported when keys are saved.
 /// </summary>
 /// <param name="directory">The key directory.</param>
-/// <param name="name">The default name of the application.</param>
-/// <param name="deployment">Describes the environment and the cluster of this instance.</param>
-/// <param name="contentRoot">The folder of this instance.</param>
-internal sealed class DirectoryUsers(string directory, string name, string deployment, string contentRoot)
-    : IDisposable
+/// <param name="deployment">The deployment of this instance.</param>
+internal sealed class DirectoryUsers(string directory, Deployment deployment) : IDisposable
 {
     private readonly string _folder = Path.Combine(directory, "swim-users");
-    private readonly string _prefix = KeyRingEntry.HashOf(name);
 
     // The open note of this instance's folder. That note is valid only while it is open, because the folder can change with each release.
     private FileStream? _running;
 
-    private string DeploymentNote => Path.Combine(_folder, $"{_prefix}-{KeyRingEntry.HashOf(deployment)}");
+    private string FolderNote =>
+        Path.Combine(_folder, $"{deployment.Prefix}.{KeyRingEntry.HashOf(deployment.Folder ?? "")}");
 
-    private string FolderNote => Path.Combine(_folder, $"{_prefix}.{KeyRingEntry.HashOf(contentRoot)}");
+    /// <summary>The path of the owner's note, and whether this deployment is that owner; null if the directory has none.</summary>
+    public (string Note, bool IsOwn)? FindOwner() =>
+        DeploymentNotes().MinBy(File.GetLastWriteTimeUtc) is { } note && Read(note) is { } lines
+            ? (note, deployment.Matches(Path.GetFileName(note), lines))
+            : null;
 
-    /// <summary>
-    /// Writes the notes of this deployment and this folder, or deletes the deployment's note if the default name is not in use. Failures are ignored,
-    /// because a directory that cannot be written is reported when keys are saved.
-    /// </summary>
-    public void Note(bool usesName)
+    /// <summary>Records this deployment as the owner, unless another deployment owns the directory. Returns whether it is the owner.</summary>
+    public bool Claim()
+    {
+        if (FindOwner() is { IsOwn: false })
+        {
+            return false;
+        }
+
+        Try(() =>
+        {
+            Directory.CreateDirectory(_folder);
+            var own = Path.Combine(_folder, deployment.NoteName);
+            TextFile.Replace(own, deployment.NoteLines);
+
+            // The oldest note names the owner, so no note may be older than the one that was just written.
+            DeploymentNotes().Except([own]).ToList().ForEach(File.Delete);
+            _running ??= new FileStream(FolderNote, FileMode.OpenOrCreate, FileAccess.Read, FileShare.Read);
+        });
+        return true;
+    }
+
+    /// <summary>Records that the cluster has changed its keys. The deployment must be the owner.</summary>
+    public void Follow(IReadOnlyList<string> keyIds)
+    {
+        if (!keyIds.ToHashSet().SetEquals(deployment.KeyIds))
+        {
+            deployment = deployment with { KeyIds = keyIds };
+            Try(() => TextFile.Replace(Path.Combine(_folder, deployment.NoteName), deployment.NoteLines));
+        }
+    }
+
+    /// <summary>Gives the directory up, if this deployment owns it.</summary>
+    public void Release()
+    {
+        if (FindOwner() is (var note, IsOwn: true))
+        {
+            Try(() => File.Delete(note));
+        }
+    }
+
+    /// <summary>Whether an instance runs in another folder.</summary>
+    public bool HasOtherFolder() =>
+        Array.Exists(Notes($"{deployment.Prefix}.*"), file => file != FolderNote && IsOpen(file));
+
+    public void Dispose() => _running?.Dispose();
+
+    private static void Try(Action useFiles)
     {
         try
         {
-            if (!usesName)
-            {
-                File.Delete(DeploymentNote);
-                return;
-            }
-
-            Directory.CreateDirectory(_folder);
-
-            if (!File.Exists(DeploymentNote))
-            {
-                File.WriteAllText(DeploymentNote, $"{name} in {deployment}");
-            }
-
-            _running = new FileStream(FolderNote, FileMode.OpenOrCreate, FileAccess.Read, FileShare.Read);
+            useFiles();
         }
         catch (Exception exception) when (KeyDirectory.IsFailure(exception)) { }
     }
 
-    /// <summary>The path of the note of another environment or cluster; null if there is none.</summary>
-    public string? FindOtherDeployment() => Array.Find(Notes($"{_prefix}-*"), file => file != DeploymentNote);
-
-    /// <summary>Whether an instance runs in another folder.</summary>
-    public bool HasOtherFolder() =>
-        Array.Exists(Notes($"{_prefix}.*"), file => file != FolderNote && IsOpen(file));
-
-    public void Dispose() => _running?.Dispose();
+    private static string[]? Read(string note)
+    {
+        string[]? lines = null;
+        Try(() => lines = File.ReadAllLines(note));
+        return lines;
+    }
 
     /// <summary>Returns whether a process holds a note open, and deletes the note otherwise.</summary>
     private static bool IsOpen(string note)
@@ -78,19 +109,20 @@ internal sealed class DirectoryUsers(string directory, string name, string deplo
         return false;
     }
 
+    // A name with an extension is a draft that another instance is writing.
+    private IEnumerable<string> DeploymentNotes() =>
+        Notes($"{deployment.Prefix}-*").Where(note => !Path.HasExtension(note));
+
     private string[] Notes(string pattern)
     {
-        try
-        {
-            return Directory.GetFiles(
+        string[] notes = [];
+        Try(() =>
+            notes = Directory.GetFiles(
                 _folder,
                 pattern,
                 new EnumerationOptions { MatchType = MatchType.Simple }
-            );
-        }
-        catch (Exception exception) when (KeyDirectory.IsFailure(exception))
-        {
-            return [];
-        }
+            )
+        );
+        return notes;
     }
 }

@@ -3,18 +3,27 @@ using Swim.Host;
 
 namespace Swim.Web.DataProtection;
 
-/// <summary>Warns of set-ups and keys that put logins at risk, although everything works.</summary>
+/// <summary>Finds the set-ups and keys that put logins at risk, although everything would work.</summary>
 internal sealed class KeyRingChecks(
     IMemberContext member,
     KeyRingStore store,
     KeyRingProblems problems,
     ApplicationNames names,
-    string? environment
+    Lazy<Deployment> deployment
 ) : IDisposable
 {
     private const string FutureSubject = "future key";
 
     private DirectoryUsers? _users;
+
+    // Null without a directory, and beside a second repository, where the application keeps the name that ASP.NET Core gives it.
+    private DirectoryUsers? Users =>
+        _users ??= store is { DirectoryName: { } directory, Former: null }
+            ? new(directory, deployment.Value)
+            : null;
+
+    private string SharedNameRisk =>
+        $"uses the keys in {store.DirectoryName} under the same application name, {names.Default}, so each would accept the logins of the other.";
 
     /// <summary>Checks what is known before the member starts, and from then on follows the keys.</summary>
     /// <param name="encryptor">What protects the keys that this instance makes, if anything does.</param>
@@ -29,6 +38,55 @@ internal sealed class KeyRingChecks(
         }
 
         _ = WatchKeysAsync(encryptor is not (null or NullXmlEncryptor));
+    }
+
+    /// <summary>Returns the problem that prevents startup if another deployment owns the key directory; otherwise null.</summary>
+    public string? FindOtherDeployment(SwimNodeOptions options) =>
+        !names.IsChosen
+        && !options.Acknowledges(ProductionCheck.LoginName)
+        && Users?.FindOwner() is (var note, IsOwn: false)
+            ? $"""
+                {ProductionCheck.LoginName.Id}: Another deployment {SharedNameRisk}
+                Give this deployment its own directory. Or call AddDataProtection().SetApplicationName with a name that only this deployment has, which loses what it has protected so far.
+                If the other deployment no longer exists, or has become this one, delete {note}.
+                """
+            : null;
+
+    /// <summary>Records this deployment as the owner of its key directory, and keeps that record current while the cluster changes its keys.</summary>
+    public void ClaimDirectory()
+    {
+        if (Users is not { } users)
+        {
+            return;
+        }
+
+        if (names.Own != names.Default)
+        {
+            using var underDefaultName = new DirectoryUsers(
+                store.DirectoryName!,
+                deployment.Value with
+                {
+                    Application = names.Default,
+                }
+            );
+            underDefaultName.Release();
+        }
+
+        if (users.Claim())
+        {
+            store.Synced = FollowKeys;
+        }
+
+        void FollowKeys()
+        {
+            if (
+                member.FindCluster()?.Keys.Uses.Where(key => key.IsInstalled).Select(key => key.Id).ToList()
+                is [_, ..] ids
+            )
+            {
+                users.Follow(ids);
+            }
+        }
     }
 
     /// <summary>Checks what depends on the options of the running member.</summary>
@@ -49,47 +107,21 @@ internal sealed class KeyRingChecks(
             );
         }
 
-        if (store.DirectoryName is { } directory && store.Former is null)
-        {
-            CheckUsersOf(directory, options.ClusterName);
-        }
-    }
-
-    public void Dispose() => _users?.Dispose();
-
-    private void CheckUsersOf(string directory, string cluster)
-    {
-        var deployment = $"the environment {environment?.ToLowerInvariant()} and the cluster {cluster}";
-        _users = new DirectoryUsers(directory, names.Default, deployment, names.ContentRoot ?? "");
-        _users.Note(usesName: names.Own == names.Default);
-
-        // The note is written in any case, because the check of another deployment needs it.
-        if (names.IsChosen || member.Checks.IsAcknowledged(ProductionCheck.LoginName.Id))
-        {
-            return;
-        }
-
-        var risk =
-            $"uses the keys in {directory} under the same name, {names.Default}, so each accepts the logins of the other. Call SetApplicationName with another name in one of the two, which loses what it has protected.";
-
-        if (_users.FindOtherDeployment() is { } note)
-        {
-            member.Checks.Set(
-                ProductionCheck.LoginName,
-                $"Another environment or cluster {risk} If the other one no longer exists, delete {note}."
-            );
-        }
-        else if (
-            member.View is { Phase: MemberPhase.Joined, Snapshot.Members.Count: 0 }
-            && _users.HasOtherFolder()
+        // This is only a warning, because the other folder may be the previous release of a deployment with one instance.
+        if (
+            !names.IsChosen
+            && member.View is { Phase: MemberPhase.Joined, Snapshot.Members.Count: 0 }
+            && Users?.HasOtherFolder() == true
         )
         {
             member.Checks.Set(
                 ProductionCheck.LoginName,
-                $"A program in another folder, which is no member of this cluster, {risk}"
+                $"A program in another folder, which is no member of this cluster, {SharedNameRisk} Call SetApplicationName with another name in one of the two, which loses what it has protected."
             );
         }
     }
+
+    public void Dispose() => _users?.Dispose();
 
     /// <summary>Checks the keys after each change of the ring. The task never ends, and is garbage-collected with the ring.</summary>
     private async Task WatchKeysAsync(bool hasEncryptor)

@@ -56,16 +56,9 @@ internal static partial class KeyRingLog
     [LoggerMessage(
         109,
         LogLevel.Warning,
-        "The key directory {Directory} is new, and the {Count} keys in {Place} are not imported, so what they have protected cannot be read. If this application used those keys before, call ImportDefaultKeysToSwim() after PersistKeysToSwim. It then also accepts the logins of any program with those keys and its name"
+        "The key ring is new, and the {Count} keys in {Place} are not imported, so what they have protected cannot be read. If this application used those keys before, call ImportDefaultKeysToSwim() after PersistKeysToSwim. It then also accepts the logins of any program with those keys and its name"
     )]
-    public static partial void DefaultKeysLeft(ILogger logger, string directory, int count, string place);
-
-    [LoggerMessage(
-        110,
-        LogLevel.Warning,
-        "The key ring has imported the keys in {Place}, so it accepts the logins of any program with those keys and this application's name, such as a staging copy. Give PersistKeysToSwim a directory at every instance, and revoke the imported keys. If you need those keys, call ImportDefaultKeysToSwim()"
-    )]
-    public static partial void DefaultKeysUnasked(ILogger logger, string place);
+    public static partial void DefaultKeysLeft(ILogger logger, int count, string place);
 
     [LoggerMessage(
         111,

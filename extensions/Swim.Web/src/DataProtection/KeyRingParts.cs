@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
+using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swim.Host;
 
@@ -11,37 +11,29 @@ namespace Swim.Web.DataProtection;
 /// <summary>Assembles the parts of the key ring that do not depend on Data Protection's key manager, which itself needs them.</summary>
 internal sealed class KeyRingParts
 {
+    private readonly IServiceProvider _services;
     private readonly IMemberContext _member;
+    private readonly Lazy<Deployment> _deployment;
     private readonly ILogger _logger;
-    private readonly string? _readOnlyDirectory;
-    private readonly bool _wantsDefaultKeys;
     private int _takeOvers;
 
     public KeyRingParts(IServiceProvider services, string cluster, DirectoryInfo? directory)
     {
         var loggers = services.GetRequiredService<ILoggerFactory>();
+        _services = services;
         _member = services.GetMemberContext(cluster);
         _logger = _member.CreateLogger(loggers.CreateLogger(KeyRingService.LogCategory));
-        _readOnlyDirectory = services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting];
-        _wantsDefaultKeys = services.GetService<DefaultKeysRequest>() is not null;
         Names = ApplicationNames.Of(services);
+        _deployment = new(() => Deployment.Of(services, cluster, Names));
         Problems = new KeyRingProblems(_member.SetHint, _logger);
+        Store = new KeyRingStore(Problems);
 
         // A test host neither reads the keys of production nor adds its own to them.
-        directory = _member.IsTestHost ? null : directory;
-
-        if (directory is not null)
-        {
-            // This constructor warns if the directory ends with its container.
-            _ = new FileSystemXmlRepository(directory, loggers);
-        }
-
-        Store = new KeyRingStore(directory is null ? null : new KeyDirectory(directory, _logger), Problems);
+        Open(_member.IsTestHost ? null : directory);
         Extension = KeyRingExtension.Attach(_member, Names.Own, Store, Problems, MakeKey, _logger);
         Waits = new KeyRingWaits(Store.Replica, Extension, _member);
         Repository = new SwimXmlRepository(Store, Waits);
-        var environment = services.GetService<IHostEnvironment>()?.EnvironmentName;
-        Checks = new KeyRingChecks(_member, Store, Problems, Names, environment);
+        Checks = new KeyRingChecks(_member, Store, Problems, Names, _deployment);
 
         // Data Protection makes a key when it is asked for its default one and has none.
         Task MakeKey() =>
@@ -61,7 +53,7 @@ internal sealed class KeyRingParts
 
     /// <summary>
     /// Makes the ring Data Protection's repository. A repository that the application has set is kept in sync with the ring. Without such a
-    /// repository, ASP.NET Core's default keys may be imported.
+    /// repository, the ring is saved where ASP.NET Core would save its keys, unless the application has named a directory.
     /// </summary>
     public void ReplaceRepository(KeyManagementOptions options)
     {
@@ -76,12 +68,7 @@ internal sealed class KeyRingParts
 
         if (former is null)
         {
-            var formerName = Names.IsChosen ? null : Names.ContentRoot;
-            new DefaultKeys(Store, formerName, options.XmlEncryptor, _logger).Import(
-                _readOnlyDirectory,
-                _wantsDefaultKeys,
-                _member.Checks.IsDevelopment
-            );
+            UseDefaultFolder(options.XmlEncryptor);
         }
         else
         {
@@ -90,5 +77,31 @@ internal sealed class KeyRingParts
         }
 
         Checks.Begin(options.XmlEncryptor);
+    }
+
+    private void UseDefaultFolder(IXmlEncryptor? encryptor)
+    {
+        var folder = _services.GetRequiredService<DefaultFolder>();
+
+        if (Store.DirectoryName is null)
+        {
+            Open(folder.DirectoryOf(_deployment.Value));
+        }
+
+        var provided = _services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting];
+        new DefaultKeys(Store, Names.IsChosen ? null : Names.ContentRoot, encryptor, _logger).Import(
+            string.IsNullOrEmpty(provided) ? folder.FullName : provided,
+            isRequested: _services.GetService<DefaultKeysRequest>() is not null
+        );
+    }
+
+    private void Open(DirectoryInfo? directory)
+    {
+        if (directory is not null)
+        {
+            // This constructor warns if the directory ends with its container.
+            _ = new FileSystemXmlRepository(directory, _services.GetRequiredService<ILoggerFactory>());
+            Store.Open(new KeyDirectory(directory, _logger));
+        }
     }
 }

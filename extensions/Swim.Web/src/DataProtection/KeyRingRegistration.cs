@@ -31,6 +31,11 @@ internal static class KeyRingRegistration
         _ = cluster.Length == 0 ? services.AddSwim() : services.AddSwim(cluster);
         services.AddLogging();
         services.AddSingleton(provider => new KeyRingParts(provider, cluster, directory));
+        services.TryAddSingleton(_ => DefaultFolder.Find());
+        services.AddKeyedSingleton<StartupCheck>(
+            cluster,
+            (provider, _) => Parts(provider).Checks.FindOtherDeployment
+        );
         services.AddSingleton(CreateRing);
         var dropsProvider = HasOwnProtectionProvider(services);
         services.AddSingleton<IHostedService>(provider => CreateService(provider, dropsProvider));

@@ -12,7 +12,12 @@ internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetim
 
     private static readonly TimeSpan MaxCopyWait = TimeSpan.FromSeconds(10);
 
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>Claims the key directory. The member has already accepted the set-up, because the member was registered first.</summary>
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        parts.Checks.ClaimDirectory();
+        return Task.CompletedTask;
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -3,42 +3,15 @@ using Swim.Host;
 namespace Swim.Web.DataProtection;
 
 /// <summary>Keeps the key ring in memory and the key directory, if there is one, in sync.</summary>
-internal sealed class KeyRingStore
+internal sealed class KeyRingStore(KeyRingProblems problems)
 {
     private const string Subject = "directory";
 
     private readonly Lock _lock = new();
-    private readonly KeyDirectory? _directory;
-    private readonly KeyRingProblems _problems;
+    private KeyDirectory? _directory;
 
     // The names of the entries that the last sync has saved, or has failed to. Those that were read at the start count as saved.
-    private volatile HashSet<string> _synced;
-
-    /// <exception cref="InvalidOperationException">The directory cannot be read.</exception>
-    public KeyRingStore(KeyDirectory? directory, KeyRingProblems problems)
-    {
-        _directory = directory;
-        _problems = problems;
-
-        try
-        {
-            var stored = directory?.Read().ConvertAll(one => one.Entry) ?? [];
-            Replica.Add(stored);
-            _synced = NamesOf(Replica.Entries);
-
-            if (!stored.TrueForAll(Replica.Covers))
-            {
-                throw new InvalidDataException(FullRing);
-            }
-        }
-        catch (Exception exception) when (KeyDirectory.IsFailure(exception))
-        {
-            throw new InvalidOperationException(
-                $"The Data Protection keys in {directory!.FullName} cannot be read. {exception.Message}",
-                exception
-            );
-        }
-    }
+    private volatile HashSet<string> _synced = [];
 
     public static string FullRing =>
         $"A key ring holds at most {KeyRingReplica.MaxKeys} keys, and {KeyRingReplica.MaxEntries} entries with {KeyRingReplica.MaxCharacters} characters in all. Delete keys that are no longer needed.";
@@ -50,12 +23,41 @@ internal sealed class KeyRingStore
     /// <summary>The repository that the application has kept beside the ring; null if there is none. It is set before the member starts.</summary>
     public FormerRepository? Former { get; set; }
 
+    /// <summary>Runs after each sync of the directory, and never twice at once.</summary>
+    public Action? Synced { get; set; }
+
     /// <summary>The name of the directory or repository that stores the keys; null if the keys are only in memory.</summary>
     public string? Place => DirectoryName ?? Former?.Name;
 
     /// <summary>Returns a failure's reason for the log. For an unexpected exception that is only the type, because its message could quote a key.</summary>
     public static string ReasonOf(Exception exception) =>
         KeyDirectory.IsFailure(exception) ? exception.Message : exception.GetType().Name;
+
+    /// <summary>Reads a directory, and saves the keys there from now on. Call it before the member starts.</summary>
+    /// <exception cref="InvalidOperationException">The directory cannot be read.</exception>
+    public void Open(KeyDirectory directory)
+    {
+        _directory = directory;
+
+        try
+        {
+            var stored = directory.Read().ConvertAll(one => one.Entry);
+            Replica.Add(stored);
+            _synced = NamesOf(Replica.Entries);
+
+            if (!stored.TrueForAll(Replica.Covers))
+            {
+                throw new InvalidDataException(FullRing);
+            }
+        }
+        catch (Exception exception) when (KeyDirectory.IsFailure(exception))
+        {
+            throw new InvalidOperationException(
+                $"The Data Protection keys in {directory.FullName} cannot be read. {exception.Message}",
+                exception
+            );
+        }
+    }
 
     /// <summary>Adds entries and saves them.</summary>
     public void Add(IEnumerable<KeyRingEntry> entries)
@@ -135,17 +137,18 @@ internal sealed class KeyRingStore
                 Replica.Add(stored.Select(one => one.Entry));
                 entries = Replica.Entries;
                 _directory.Write(entries, stored);
-                _problems.Clear(Subject);
+                problems.Clear(Subject);
             }
             catch (Exception exception)
             {
-                _problems.Report(
+                problems.Report(
                     Subject,
                     $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {ReasonOf(exception)}"
                 );
             }
 
             _synced = NamesOf(entries);
+            Synced?.Invoke();
         }
     }
 }

@@ -11,15 +11,15 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class SwimDataProtectionBuilderExtensions
 {
     /// <summary>
-    /// Shares the Data Protection keys with the other instances of this application, and keeps them only in
-    /// memory. The keys, and so all logins, are lost when the last instance stops.
+    /// Shares the Data Protection keys with the other instances of this application, and saves a copy in a folder of this
+    /// deployment, below the folder in which ASP.NET Core keeps keys by default.
     /// </summary>
     /// <remarks>
     /// Instances belong together if they have the same name in <c>SetApplicationName</c>, which defaults to the application name of the host.
     /// This method adds the member as <c>AddSwim</c> does. The host refuses to start unless the cluster encrypts its traffic or the member
     /// is on loopback. If the application also calls another <c>PersistKeysTo</c> method, that repository is read and written too, so that
-    /// instances with and without Swim can run side by side. With neither that nor a directory, the keys in ASP.NET Core's default folder stay
-    /// readable.
+    /// instances with and without Swim can run side by side. To read what the application has protected without Swim, call
+    /// <see cref="ImportDefaultKeysToSwim"/>.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddDataProtection</c> returned.</param>
     /// <returns>The builder.</returns>
@@ -45,7 +45,7 @@ public static class SwimDataProtectionBuilderExtensions
 
     /// <summary>Shares the Data Protection keys with the other instances of this application in one of its named clusters.</summary>
     /// <param name="builder">The builder that <c>AddDataProtection</c> returned.</param>
-    /// <param name="directory">The directory in which this instance keeps a copy of all keys; null to keep them only in memory.</param>
+    /// <param name="directory">The directory in which this instance keeps a copy of all keys; null for the default folder.</param>
     /// <param name="cluster">The name given to <c>AddSwim</c>; empty for the default one.</param>
     /// <inheritdoc cref="PersistKeysToSwim(IDataProtectionBuilder)"/>
     public static IDataProtectionBuilder PersistKeysToSwim(
@@ -61,8 +61,7 @@ public static class SwimDataProtectionBuilderExtensions
     }
 
     /// <summary>
-    /// Makes a key ring that has a directory import the keys in ASP.NET Core's default folder, so that what they have protected stays
-    /// readable. A key ring without a directory does that by itself.
+    /// Makes the key ring import the keys in ASP.NET Core's default folder, so that what they have protected stays readable.
     /// </summary>
     /// <remarks>
     /// All programs of a user share that folder. The application then accepts the logins of each one that has the same application name, such

@@ -4,7 +4,7 @@ using Swim.Host;
 
 namespace Swim.Yarp;
 
-/// <summary>Warns at the start about settings that work on one machine, and fail or are unsafe on several.</summary>
+/// <summary>Warns at the start about settings that work on one machine, and fail on several.</summary>
 internal sealed class ForwardingWarnings(
     IServiceProvider services,
     IHostApplicationLifetime lifetime,
@@ -37,15 +37,6 @@ internal sealed class ForwardingWarnings(
                 "No other instance can forward requests to this one, because its server listens at no address that they can reach. Listen at one, such as http://*:8080.",
                 telemetry.LogUnreachable
             );
-        }
-
-        if (
-            !IPAddress.IsLoopback(cluster.LocalEndPoint.Address)
-            && cluster.Keys.Uses.Count == 0
-            && !checks.IsAcknowledged(ProductionCheck.NoKey.Id)
-        )
-        {
-            telemetry.LogNoKeys();
         }
     }
 }

@@ -149,13 +149,6 @@ internal sealed partial class ForwardingTelemetry
     )]
     public partial void LogUnreachable();
 
-    [LoggerMessage(
-        6,
-        LogLevel.Warning,
-        "The cluster has no keys, so any process that reaches its port can forward requests here under a false client address and scheme. Set Swim:KeysFile"
-    )]
-    public partial void LogNoKeys();
-
     [LoggerMessage(1, LogLevel.Debug, "A request for {Endpoint} waits for another attempt, because {Reason}")]
     private partial void LogRetrying(Endpoint endpoint, string reason);
 

@@ -109,8 +109,13 @@ internal sealed class VirtualKeyRing
         var member = process.Context;
         var logger = member.CreateLogger(process.Log);
         var problems = new KeyRingProblems(member.SetHint, logger);
-        var files = directory is null ? null : new KeyDirectory(new(directory), logger);
-        Store = new KeyRingStore(files, problems);
+        Store = new KeyRingStore(problems);
+
+        if (directory is not null)
+        {
+            Store.Open(new KeyDirectory(new(directory), logger));
+        }
+
         Extension = KeyRingExtension.Attach(member, Application, Store, problems, RequestKey, logger);
         Waits = new KeyRingWaits(Replica, Extension, member);
     }

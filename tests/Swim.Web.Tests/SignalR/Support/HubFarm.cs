@@ -20,7 +20,7 @@ public class HubFarm : IAsyncDisposable
 
     public static void Isolate(SwimOptions options, string? seed)
     {
-        options.Bind = "127.0.0.1:0";
+        TestHost.OnLoopback(options);
         options.DrainTime = TimeSpan.Zero;
 
         if (seed is not null)

@@ -1,0 +1,176 @@
+using static Swim.Host.Bounds;
+
+namespace Swim.Host;
+
+/// <summary>
+/// The settings of a service's member. They take one way, once: the configuration is read, the program's code changes it, and the result is
+/// validated. A running member keeps them, even if a file of the configuration changes.
+/// </summary>
+internal sealed class MemberSettings : IDisposable
+{
+    private const int MaxTimerDays = 49;
+
+    private readonly FileKeyProvider? _keysFile;
+
+    /// <param name="options">The configuration, after the program's <c>Configure</c> callbacks.</param>
+    /// <param name="registeredKeys">The provider of keys in the container, if there is one.</param>
+    /// <param name="hasRegisteredSeeds">Whether the container has a provider of seeds.</param>
+    public MemberSettings(SwimOptions options, ISwimKeyProvider? registeredKeys, bool hasRegisteredSeeds)
+    {
+        Options = options;
+
+        foreach (var mistake in options.Mistakes.Where(mistake => !options.Ignores(mistake.Name)))
+        {
+            Problems.Add(mistake.Message);
+        }
+
+        var parsed = options.ToNodeOptions(Problems);
+        var node = options.ConfigureNode?.Invoke(parsed) ?? parsed;
+
+        // All further checks assume that the callback has left no part null.
+        node = Problems.Check(node.RequireParts) ? node : parsed;
+        _keysFile = options.KeysFile is null ? null : Problems.Try(() => OpenKeysFile(options.KeysFile));
+        var keys = _keysFile is null ? node.Keys : Problems.Try(_keysFile.GetKeys);
+        KeyIds = [.. keys?.Select(key => key.Id) ?? []];
+        Node = node with
+        {
+            KeyProvider = HasOneSourceOfKeys(node, registeredKeys)
+                ? _keysFile ?? registeredKeys ?? node.KeyProvider
+                : null,
+            IsPortOptional =
+                ReferenceEquals(node.BindEndPoint, parsed.BindEndPoint)
+                && AddressText.LacksPort(options.Bind),
+            IsInsider = options.PrivatePages ? options.IsInstance : null,
+        };
+
+        var hasInvalidKeys = options.Keys.Count > 0 && parsed.Keys.Count == 0;
+        var hasInvalidSeeds = options.Seeds.SelectMany(AddressText.Entries).Any() && parsed.Seeds.Count == 0;
+        HasKeys =
+            node.HasKeys || options.KeysFile is not null || registeredKeys is not null || hasInvalidKeys;
+        HasSeeds =
+            node.Seeds.Count + node.SeedProviders.Count > 0
+            || options.SeedsFile is not null
+            || hasRegisteredSeeds
+            || hasInvalidSeeds;
+
+        foreach (var check in OwnChecks().Concat(Node.Checks(OptionNames.OfService)))
+        {
+            Problems.Check(check);
+        }
+    }
+
+    public SwimOptions Options { get; }
+
+    /// <summary>The options of the node, without what the container adds when the member starts. They are valid if there are no problems.</summary>
+    public SwimNodeOptions Node { get; }
+
+    /// <summary>The ids of the keys that the member starts with; empty if it has none, or only a provider knows them.</summary>
+    public IReadOnlyList<string> KeyIds { get; }
+
+    /// <summary>Whether keys are set, even if they are among the problems.</summary>
+    public bool HasKeys { get; }
+
+    /// <summary>Whether seeds are set, even if they are among the problems.</summary>
+    public bool HasSeeds { get; }
+
+    public StartupProblems Problems { get; } = new();
+
+    public void Dispose() => _keysFile?.Dispose();
+
+    // The message leaves out the path, because the path may be a key with a typing error.
+    private static FileKeyProvider OpenKeysFile(string path)
+    {
+        Require(
+            File.Exists(path),
+            nameof(SwimOptions.KeysFile),
+            $"must be a file that exists, but there is none at that path, from {Environment.CurrentDirectory}. 'swim keygen' makes its content"
+        );
+        return new FileKeyProvider(path);
+    }
+
+    private bool HasOneSourceOfKeys(SwimNodeOptions node, ISwimKeyProvider? registered)
+    {
+        (string Name, bool IsSet)[] sources =
+        [
+            (nameof(Options.KeysFile), Options.KeysFile is not null),
+            (nameof(node.Keys), node.Keys.Count > 0),
+            (nameof(node.KeyProvider), node.KeyProvider is not null),
+            (nameof(ISwimKeyProvider), registered is not null),
+        ];
+
+        if (sources.Where(source => source.IsSet).ToList() is [var one, var other, ..])
+        {
+            Problems.Add($"{one.Name} and {other.Name} are both set. Set one of them.");
+            return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>The checks of the settings that a node lacks.</summary>
+    private Action[] OwnChecks() =>
+        [
+            () =>
+                Require(
+                    Options.MinimumMembers >= 1,
+                    nameof(Options.MinimumMembers),
+                    "must be at least 1",
+                    Options.MinimumMembers
+                ),
+            () =>
+                Require(
+                    Options.JoinTimeout is null or { TotalDays: > 0 and <= MaxTimerDays },
+                    nameof(Options.JoinTimeout),
+                    $"must be more than zero and at most {MaxTimerDays} days, as in 30s, or empty not to wait",
+                    Options.JoinTimeout
+                ),
+            () =>
+                Require(
+                    Enum.IsDefined(Options.Preset),
+                    nameof(Options.Preset),
+                    "must be Lan, Wan or Local",
+                    Options.Preset
+                ),
+            () => RequireDurationOrZero(Options.DrainTime ?? TimeSpan.Zero, nameof(Options.DrainTime)),
+            () =>
+                Require(
+                    !(Options.DrainTime > TimeSpan.Zero) || Node.WireProtocol?.HasSharedItems != false,
+                    nameof(Options.DrainTime),
+                    "must be zero or null with this WireProtocol, which has no packets for tags"
+                ),
+            () =>
+                Require(
+                    Options is not { PrivatePages: true, ServiceTags.Count: 0 },
+                    nameof(Options.PrivatePages),
+                    "keeps no member out without InstanceOf. Set InstanceOf to the name of this service"
+                ),
+            () =>
+                Require(
+                    Node.Messaging == new MessagingOptions(),
+                    nameof(Node.Messaging),
+                    "has no effect in ConfigureNode. Set it with ConfigureMessaging"
+                ),
+            () => RequirePath(Options.SeedsFile, nameof(Options.SeedsFile), "for none"),
+            RequireOwnFiles,
+        ];
+
+    /// <summary>The member would write over its keys or its seeds.</summary>
+    private void RequireOwnFiles()
+    {
+        (string Name, string? Path)[] files =
+        [
+            (nameof(Options.MembersFile), Node.MembersPath),
+            (nameof(Options.KeysFile), Options.KeysFile),
+            (nameof(Options.SeedsFile), Options.SeedsFile),
+        ];
+
+        foreach (
+            var same in files
+                .Where(file => !string.IsNullOrWhiteSpace(file.Path))
+                .GroupBy(file => TextFile.Target(file.Path!), file => file.Name)
+        )
+        {
+            Require(same.Count() == 1, string.Join(" and ", same), "name one file. Give each its own");
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Swim.Host;
+
+/// <summary>
+/// Decides whether a service may start its member, before the web server or the member has bound a socket. In Development, everything works on
+/// loopback without settings. Anywhere else, a service needs seeds and a key.
+/// </summary>
+internal static class StartupChecks
+{
+    /// <exception cref="OptionsValidationException">The member must not start. The message lists all problems.</exception>
+    public static void Run(
+        IServiceProvider services,
+        string member,
+        MemberSettings settings,
+        bool isDevelopment
+    )
+    {
+        var (node, problems) = (settings.Node, settings.Problems);
+        var source = SettingsSource.Of(services, member);
+        var lacksSeeds = !isDevelopment && !settings.HasSeeds && !MayLackSeeds(node);
+        var lacksKey =
+            (!isDevelopment || node.IsReachable)
+            && !settings.HasKeys
+            && !node.Acknowledges(ProductionCheck.NoKey);
+
+        // Seeds let a member choose among the addresses of its machine, so missing seeds are one problem and not two.
+        problems.Check(() =>
+            MachineAddresses.Choose(node, settings.HasSeeds || lacksSeeds, OptionNames.OfService)
+        );
+
+        string?[] found =
+        [
+            lacksSeeds ? NoSeeds(node, source) : null,
+            lacksKey ? NoKey(node, source) : null,
+            .. services.GetKeyedServices<StartupCheck>(member).Select(check => check(node)),
+        ];
+
+        foreach (var problem in found.OfType<string>())
+        {
+            problems.Add(problem);
+        }
+
+        if (!problems.IsEmpty)
+        {
+            var whose = member.Length == 0 ? "Swim" : $"Swim '{member}'";
+            var forms = lacksSeeds || lacksKey ? Forms(source, isDevelopment) : "";
+            throw new OptionsValidationException(
+                member,
+                typeof(SwimOptions),
+                [$"{whose} cannot start:{problems}{forms}"]
+            );
+        }
+    }
+
+    private static bool MayLackSeeds(SwimNodeOptions node) =>
+        node.Acknowledges(ProductionCheck.NoSeeds) || node.Acknowledges(CheckOfSeeds(node));
+
+    private static ProductionCheck CheckOfSeeds(SwimNodeOptions node) =>
+        node.IsReachable ? ProductionCheck.NoSeeds : ProductionCheck.NoSettings;
+
+    private static string NoSeeds(SwimNodeOptions node, SettingsSource source)
+    {
+        var port = node.BindEndPoint.Port is > 0 and var own ? own : AddressText.DefaultPort;
+        var bind = node.IsReachable ? "" : $"\n    {source.VariableOf("Bind")}=:{port}";
+
+        return $"""
+            {CheckOfSeeds(
+                node
+            ).Id}: This service has no Seeds, so each instance would be a cluster of its own, and run every job.
+            Give all instances the same settings, with the names or addresses of their machines:{bind}
+                {source.VariableOf("Seeds")}=host-1:{port},host-2:{port}
+            If only one instance ever runs, acknowledge the check {ProductionCheck.NoSeeds.Id} instead.
+            """;
+    }
+
+    private static string NoKey(SwimNodeOptions node, SettingsSource source)
+    {
+        var risk = $"{ProductionCheck.NoKey.Id}: {MemberChecks.RiskWithoutKey(node)}";
+
+        return node.WireProtocol?.IsFoca == true
+            ? $"{risk}\n{MemberChecks.FocaHasNoKey}"
+            : $"""
+                {risk}
+                Create one key with 'openssl rand -base64 32' or 'swim keygen'. Give it to all instances, or name a file with it in {source.VariableOf(
+                    "KeysFile"
+                )}:
+                    {source.VariableOf("Keys")}=KEY
+                If the cluster already runs without a key, a key alone would split it. Add this setting too, and then deploy it as Preferred, and as Required:
+                    {source.VariableOf("Encryption")}=Accepted
+                To run without a key in a trusted network, acknowledge the check {ProductionCheck.NoKey.Id} instead.
+                """;
+    }
+
+    private static string Forms(SettingsSource source, bool isDevelopment)
+    {
+        var development = isDevelopment
+            ? ""
+            : "\nOn a developer's machine, set DOTNET_ENVIRONMENT=Development, where a member on loopback needs no settings.";
+
+        return $"""
+
+
+            To acknowledge checks, list their ids with commas in {source.VariableOf("AcknowledgedChecks")}.
+            These names are environment variables. In appsettings.json, the same settings are in the section {source.Path}.{development}
+            """.ReplaceLineEndings();
+    }
+}

@@ -1,0 +1,177 @@
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.Options;
+using Swim.Web.DataProtection;
+
+namespace Swim.Web.Tests.DataProtection;
+
+/// <summary>A deployment keeps its logins through restarts and ordinary changes, and never accepts the logins of another deployment.</summary>
+public sealed class DeploymentTests : IDisposable
+{
+    private static readonly string[] ClusterKeys = [SwimKey.Create().Reveal(), SwimKey.Create().Reveal()];
+
+    private readonly Folder _folder = new();
+
+    /// <summary>What distinguishes a second deployment from the first.</summary>
+    public static TheoryData<string> OtherDeployments =>
+        ["environment", "name folder", "name key", "key folder", "environment name key folder"];
+
+    /// <summary>What changes in one deployment, and whether it names a key directory.</summary>
+    public static MatrixTheoryData<string, bool> OrdinaryChanges =>
+        new(["nothing", "folder", "name", "key", "name accepts folder"], [false, true]);
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(OrdinaryChanges))]
+    public async Task A_login_survives_a_restart_with_an_ordinary_change(string change, bool hasDirectory)
+    {
+        var login = await LogInAsync(Deployed("", hasDirectory));
+
+        Assert.Equal("ann", await UserAtAsync(Deployed(change, hasDirectory), login));
+        Assert.Equal("ann", await UserAtAsync(Deployed(change.Replace("accepts", ""), hasDirectory), login));
+    }
+
+    [Theory]
+    [MemberData(nameof(OtherDeployments))]
+    public async Task Another_deployment_gets_its_own_default_directory(string difference)
+    {
+        var login = await LogInAsync(Deployed("", hasDirectory: false));
+
+        Assert.Equal("anonymous", await UserAtAsync(Deployed(difference, hasDirectory: false), login));
+        Assert.Equal("ann", await UserAtAsync(Deployed("", hasDirectory: false), login));
+    }
+
+    [Theory]
+    [MemberData(nameof(OtherDeployments))]
+    public async Task Another_deployment_in_the_same_directory_starts_only_with_its_own_name(
+        string difference
+    )
+    {
+        await LogInAsync(Deployed(""));
+
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            LoginSite.StartAsync(Deployed(difference))
+        );
+        var login = await LogInAsync(Named(Deployed(difference), "Staging"));
+
+        Assert.Contains("SetApplicationName", refused.Message);
+        Assert.Equal("anonymous", await UserAtAsync(Deployed(""), login));
+    }
+
+    [Fact]
+    public async Task A_deployment_that_shares_logins_on_purpose_does_not_stop_the_owner()
+    {
+        await LogInAsync(Deployed(""));
+
+        var login = await LogInAsync(Deployed("environment acknowledged"));
+
+        Assert.Equal("ann", await UserAtAsync(Deployed(""), login));
+    }
+
+    [Fact]
+    public async Task An_owner_that_takes_another_name_frees_the_default_name()
+    {
+        await LogInAsync(Deployed("environment"));
+
+        var login = await LogInAsync(Named(Deployed("environment"), "Staging"));
+
+        Assert.Equal("anonymous", await UserAtAsync(Deployed(""), login));
+    }
+
+    [Fact]
+    public async Task Of_two_deployments_that_already_share_a_directory_the_later_is_refused()
+    {
+        var notes = Directory.CreateDirectory(Path.Combine(_folder["keys"], "swim-users")).FullName;
+
+        foreach (var (age, environment) in ((string[])["staging", "production"]).Index())
+        {
+            var deployment = $"the environment {environment} and the cluster shop";
+            var note = Path.Combine(
+                notes,
+                $"{KeyRingEntry.HashOf("Shop")}-{KeyRingEntry.HashOf(deployment)}"
+            );
+            File.WriteAllText(note, $"Shop in {deployment}");
+            File.SetLastWriteTimeUtc(note, DateTime.UtcNow.AddDays(-1 - age));
+        }
+
+        await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            LoginSite.StartAsync(Deployed("environment"))
+        );
+        await LogInAsync(Deployed(""));
+        await LogInAsync(Deployed(""));
+        await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            LoginSite.StartAsync(Deployed("environment"))
+        );
+    }
+
+    [Fact]
+    public async Task A_new_folder_after_a_key_rotation_is_the_same_deployment()
+    {
+        await using var first = await LoginSite.StartAsync(Deployed(""));
+        var login = await first.LogInAsync("ann");
+        var id = await first.Cluster.Keys.InstallAsync(SwimKey.Parse(ClusterKeys[1]), Deadline.Token);
+        await Deadline.UntilAsync(
+            () => first.Cluster.Keys.Uses.Any(key => key.Id == id),
+            () => "it has the key"
+        );
+        await first.DisposeAsync();
+
+        Assert.Equal("ann", await UserAtAsync(Deployed("key folder"), login));
+    }
+
+    [Fact]
+    public async Task A_default_folder_that_cannot_be_written_leaves_the_keys_in_memory()
+    {
+        File.WriteAllText(_folder["file"], "");
+
+        await using var site = await LoginSite.StartAsync(new() { Profile = _folder["file"] });
+
+        Assert.Equal("ann", await site.UserOfAsync(await site.LogInAsync("ann")));
+        await site.Log.SaysAsync("only in memory");
+    }
+
+    private static async Task<string> LogInAsync(SiteSetup setup)
+    {
+        await using var site = await LoginSite.StartAsync(setup);
+        return await site.LogInAsync("ann");
+    }
+
+    private static async Task<string> UserAtAsync(SiteSetup setup, string login)
+    {
+        await using var site = await LoginSite.StartAsync(setup);
+        return await site.UserOfAsync(login);
+    }
+
+    private static SiteSetup Named(SiteSetup setup, string name) =>
+        setup with
+        {
+            Protection = keys => keys.SetApplicationName(name),
+        };
+
+    private SiteSetup Deployed(string differences, bool hasDirectory = true) =>
+        new()
+        {
+            Profile = _folder["profile"],
+            Directory = hasDirectory ? _folder["keys"] : null,
+            ContentRoot = Directory
+                .CreateDirectory(_folder[differences.Contains("folder") ? "second" : "first"])
+                .FullName,
+            Environment = differences.Contains("environment") ? "Staging" : "Production",
+            HasClusterKey = false,
+            Swim = options =>
+            {
+                options.ClusterName = differences.Contains("name") ? "other" : "shop";
+                options.Keys.Add(ClusterKeys[differences.Contains("key") ? 1 : 0]);
+
+                if (differences.Contains("accepts"))
+                {
+                    options.AcceptedClusterNames.Add("shop");
+                }
+
+                if (differences.Contains("acknowledged"))
+                {
+                    options.AcknowledgedChecks.Add("login-name");
+                }
+            },
+        };
+}
