@@ -32,9 +32,9 @@ public sealed class OutsideWorldTests
         [
             "Swim.Aspire.Hosting/.",
             "Swim.Cli/Agent",
+            "Swim.Cli/CommandLine",
             "Swim.Cli/Replay",
             "Swim.Cli/Simulate",
-            "Swim.Cli/Why",
             "Swim.Host/Hosting",
             "Swim.Host/Sockets",
             "Swim.Partitioning/Jobs",

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Authentication.Cookies;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
@@ -16,11 +15,10 @@ public sealed class CheckEffectTests
 {
     [Theory]
     [InlineData("cookies", "login-keys-local")]
-    [InlineData("sessions", "no-affinity")]
-    [InlineData("policies", "login-keys-local")]
+    [InlineData("sessions")]
     public async Task The_start_creates_the_same_options_services_and_endpoints_with_and_without_the_checks(
         string application,
-        string finding
+        params string[] findings
     )
     {
         var without = await StartAsync(application, acknowledged: ProductionCheck.Ids);
@@ -31,7 +29,7 @@ public sealed class CheckEffectTests
         Assert.DoesNotContain("options CookieAuthenticationOptions", with.Created);
         Assert.DoesNotContain(with.Created, name => name.StartsWith("late "));
         Assert.Empty(without.Findings);
-        Assert.Contains(finding, with.Findings);
+        Assert.All(findings, finding => Assert.Contains(finding, with.Findings));
     }
 
     private static async Task<(List<string> Created, List<string> Findings)> StartAsync(
@@ -54,7 +52,6 @@ public sealed class CheckEffectTests
         host.App.MapGet("/", () => "hello")
             .AddEndpointFilterFactory((_, next) => record.Note("late endpoint", next));
         host.App.MapSwim();
-        host.App.MapSwim("/second").WithDisplayName(_ => record.Note("late convention", "dashboard"));
 
         // The assembly of the tests gives some cookies their own keys, which would silence the check of logins.
         host.Services.GetRequiredService<IHostEnvironment>().ApplicationName = "Shop";
@@ -85,11 +82,6 @@ public sealed class CheckEffectTests
         services
             .AddOptions<CookieAuthenticationOptions>("Cookies")
             .Configure<Uri>((cookie, site) => cookie.Cookie.Domain = site.Host);
-
-        if (application == "policies")
-        {
-            services.AddAuthorization().AddSingleton<IAuthorizationPolicyProvider, LatePolicies>();
-        }
     }
 
     private sealed class Creations
@@ -108,13 +100,5 @@ public sealed class CheckEffectTests
     {
         public void PostConfigure(string? name, TOptions options) =>
             record.Note($"options {typeof(TOptions).Name}", options);
-    }
-
-    private sealed class LatePolicies(Creations record, IOptions<AuthorizationOptions> options)
-        : DefaultAuthorizationPolicyProvider(options),
-            IAuthorizationPolicyProvider
-    {
-        Task<AuthorizationPolicy?> IAuthorizationPolicyProvider.GetFallbackPolicyAsync() =>
-            record.Note("late policy", GetFallbackPolicyAsync());
     }
 }

@@ -7,6 +7,8 @@ const storageKey = `swim-token:${location.pathname}`;
 const wrongToken = "That token is wrong.";
 const dialog = /** @type {HTMLDialogElement} */ (find("token-dialog"));
 const field = /** @type {HTMLInputElement} */ (find("token"));
+const form = /** @type {HTMLFormElement} */ (find("token-form"));
+const cancel = /** @type {HTMLButtonElement} */ (find("token-no"));
 
 let token = withStorage((storage) => storage.getItem(storageKey)) ?? "";
 
@@ -23,7 +25,7 @@ export const currentToken = () => token;
 export function askForToken(mayCancel) {
   if (!dialog.open) {
     write(find("token-error"), token ? wrongToken : "");
-    find("token-no").hidden = !mayCancel;
+    cancel.hidden = !mayCancel;
     keep("");
     dialog.showModal();
   }
@@ -76,11 +78,11 @@ function readLink() {
   accept(text);
 }
 
-find("token-form").addEventListener("submit", (event) => {
+form.addEventListener("submit", (event) => {
   event.preventDefault();
   accept(field.value.trim());
 });
-find("token-no").addEventListener("click", finish);
+cancel.addEventListener("click", finish);
 dialog.addEventListener("cancel", finish);
 
 // Opening the link of a restarted agent in the same tab changes only the fragment, and loads nothing.

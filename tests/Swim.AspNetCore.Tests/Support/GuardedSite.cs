@@ -66,11 +66,9 @@ internal sealed class GuardedSite : TestWebHost
             request.Headers.TryAddWithoutValidation(parts[0], parts[1]);
         }
 
-        using var response = await _client.SendAsync(
-            request,
-            HttpCompletionOption.ResponseHeadersRead,
-            Deadline.Token
-        );
+        using var response = await _client
+            .SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Deadline.Token)
+            .Within($"{line} answers");
         var isEndless = response.Content.Headers.ContentType?.MediaType == "text/event-stream";
         return new(response, isEndless ? "" : await response.Content.ReadAsStringAsync(Deadline.Token));
     }

@@ -190,6 +190,18 @@ module Options =
             ]
         |> Option.map (fun format -> FocaProtocol.ForNodes(format, ignoresRefutedDowns = true))
 
+    let private seeds (arguments: ParseResults<AgentArgument>) : SeedAddress list =
+        [
+            for texts in arguments.GetResults AgentArgument.Join do
+                let texts = texts |> List.collect (AddressText.Entries >> List.ofArray)
+
+                if List.isEmpty texts then
+                    Fail.usage "--join needs a value; type --join 127.0.0.1:7946"
+
+                for text in texts do
+                    Values.seed "--join" text
+        ]
+
     let private acknowledged (arguments: ParseResults<AgentArgument>) : string list =
         arguments.GetResults AgentArgument.Acknowledge
         |> List.concat
@@ -237,18 +249,7 @@ module Options =
                     "--advertise takes a port only after an IP address; type --advertise 10.0.0.2:7946, or --advertise eth1"
             | text -> Option.map advertised text, None
 
-        let seeds =
-            [
-                for texts in arguments.GetResults AgentArgument.Join do
-                    let texts = texts |> List.collect (AddressText.Entries >> List.ofArray)
-
-                    if List.isEmpty texts then
-                        Fail.usage "--join needs a value; type --join 127.0.0.1:7946"
-
-                    for text in texts do
-                        Values.seed "--join" text
-            ]
-
+        let seeds = seeds arguments
 
         {
             Bind = bind
