@@ -81,6 +81,8 @@ public sealed partial class SnippetTests
             RedirectStandardError = true,
             Environment =
             {
+                // As with `dotnet run` in a new project.
+                ["DOTNET_ENVIRONMENT"] = "Development",
                 ["Urls"] = "http://127.0.0.1:0",
                 ["Swim__Bind"] = "127.0.0.1:0",
                 // A database that is down: the folder has no socket.

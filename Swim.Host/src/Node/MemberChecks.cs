@@ -44,10 +44,8 @@ internal static class MemberChecks
                 : """
                     Create one key with 'openssl rand -base64 32' or 'swim keygen', and give it to all members:
                         Keys = [SwimKey.Parse(key)]
-                    If the cluster already runs without a key, a key alone would split it. Add this option too, and then deploy it as Preferred, and as Required:
-                        Encryption = SwimEncryption.Accepted
-                    To run without a key in a trusted network, write this instead:
-                        AcknowledgedChecks = ["no-key"]
+                    If the cluster already runs without a key, a key alone would split it. Deploy the key with Encryption = SwimEncryption.Accepted, then with Preferred, and then with Required.
+                    To run without a key in a trusted network, set AcknowledgedChecks = ["no-key"] instead.
                     """;
         throw new SwimStartException($"{RiskWithoutKey(options)}\n{cure}".ReplaceLineEndings());
     }

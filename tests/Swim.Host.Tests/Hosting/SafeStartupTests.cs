@@ -60,10 +60,8 @@ public sealed partial class SafeStartupTests
     {
         var refusal = await Create("Production").RefusalAsync();
         var lines = LineToWrite().Matches(refusal).Select(line => line.Groups[1].Value).ToList();
-        Assert.Equal(
-            ["Bind=:7946", "Seeds=host-1:7946,host-2:7946", "Keys=KEY", "Encryption=Accepted"],
-            lines
-        );
+        Assert.Equal(["Bind=:7946", "Seeds=host-1:7946,host-2:7946", "Keys=KEY"], lines);
+        Assert.Contains("Swim__Encryption=Accepted", refusal);
 
         // The test has other addresses, so that it opens no port to the network.
         var followed = string.Join('|', lines).Replace("KEY", KeyText);

@@ -87,8 +87,7 @@ internal static class StartupChecks
                     "KeysFile"
                 )}:
                     {source.VariableOf("Keys")}=KEY
-                If the cluster already runs without a key, a key alone would split it. Add this setting too, and then deploy it as Preferred, and as Required:
-                    {source.VariableOf("Encryption")}=Accepted
+                If the cluster already runs without a key, a key alone would split it. Deploy the key with {source.VariableOf("Encryption")}=Accepted, then with Preferred, and then with Required.
                 To run without a key in a trusted network, acknowledge the check {ProductionCheck.NoKey.Id} instead.
                 """;
     }
