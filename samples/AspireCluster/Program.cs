@@ -1,6 +1,6 @@
 var builder = DistributedApplication.CreateBuilder(args);
 
-var cluster = builder.AddSwimCluster("cluster").WithEncryption();
+var cluster = builder.AddSwimCluster("cluster");
 
 builder
     .AddProject<Projects.AspireService>("service")

@@ -9,7 +9,7 @@ public sealed class ClusterTests
     private readonly IDistributedApplicationBuilder _builder = CreateBuilder();
 
     [Fact]
-    public async Task Members_get_an_address_of_their_own_and_the_same_seeds_and_cluster()
+    public async Task Members_get_an_address_of_their_own_and_the_same_seeds_cluster_and_key()
     {
         var cluster = _builder.AddSwimCluster("shop");
         var catalog = await OptionsOf(Member("catalog").WithReference(cluster), 5001);
@@ -23,35 +23,65 @@ public sealed class ClusterTests
             Directory.Exists(Path.GetDirectoryName(catalog.SeedsFile)),
             "the member watches the folder"
         );
-        Assert.Empty(catalog.Keys);
+        Assert.Equal(
+            SwimKey.Parse(Assert.Single(catalog.Keys)).Id,
+            SwimKey.Parse(Assert.Single(orders.Keys)).Id
+        );
 
         cluster.Resource.DeleteSeeds();
         Assert.False(Directory.Exists(Path.GetDirectoryName(catalog.SeedsFile)));
     }
 
     [Fact]
-    public async Task Members_of_an_encrypted_cluster_get_the_same_new_key()
-    {
-        var cluster = _builder.AddSwimCluster("shop").WithEncryption();
-        var catalog = await OptionsOf(Member("catalog").WithReference(cluster), 5001);
-        var orders = await OptionsOf(Member("orders").WithReference(cluster), 5002);
-        cluster.Resource.DeleteSeeds();
-
-        Assert.Equal(catalog.Keys, orders.Keys);
-        Assert.Equal(SwimKey.Parse(Assert.Single(catalog.Keys)).Id, SwimKey.Parse(orders.Keys[0]).Id);
-    }
-
-    [Fact]
     public async Task A_published_member_gets_the_name_and_the_key_but_no_address_of_this_machine()
     {
         var builder = CreateBuilder("--operation", "publish");
-        var cluster = builder.AddSwimCluster("shop").WithEncryption();
+        var cluster = builder.AddSwimCluster("shop");
         var member = builder.AddExecutable("catalog", "dotnet", ".").WithReference(cluster);
 
         Assert.Equal(
             new() { ["Swim__ClusterName"] = "shop", ["Swim__Keys__0"] = "{shop-key.value}" },
             await VariablesOf(member)
         );
+    }
+
+    [Fact]
+    public async Task A_deployment_never_generates_a_key()
+    {
+        var key = CreateBuilder("--operation", "publish")
+            .AddSwimCluster("shop")
+            .WithEncryption()
+            .Resource.Key!;
+
+        Assert.True(key is { Secret: true, Default: null });
+        var missing = await Assert.ThrowsAsync<MissingParameterValueException>(() =>
+            key.GetValueAsync(Deadline.Token).AsTask()
+        );
+        Assert.Matches("'shop-key'.*openssl rand.*Swim__Encryption=Accepted", missing.Message);
+    }
+
+    [Theory]
+    [InlineData("run", "shop-key")]
+    [InlineData("publish", "shop-key")]
+    [InlineData("publish", "shop_key")]
+    public async Task The_key_is_the_value_of_the_parameter(string operation, string name)
+    {
+        var value = SwimKey.Create().Reveal();
+        var cluster = CreateBuilder("--operation", operation, $"--Parameters:{name}={value}")
+            .AddSwimCluster("shop");
+
+        Assert.Equal(value, await cluster.Resource.Key!.GetValueAsync(Deadline.Token));
+    }
+
+    [Fact]
+    public async Task An_own_parameter_replaces_the_key_even_under_the_same_name()
+    {
+        var cluster = _builder.AddSwimCluster("shop");
+        var member = Member("catalog").WithReference(cluster);
+        cluster.WithEncryption(_builder.AddParameter("shop-key", "own", secret: true));
+
+        Assert.Equal(["own"], (await OptionsOf(member, 5001)).Keys);
+        cluster.Resource.DeleteSeeds();
     }
 
     [Fact]

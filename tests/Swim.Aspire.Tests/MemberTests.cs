@@ -20,6 +20,7 @@ public sealed class MemberTests
         builder.Configuration.AddInMemoryCollection([
             new("Swim:Bind", "127.0.0.1:0"),
             new("Swim:Name", "catalog"),
+            new("Swim:AcknowledgedChecks", "no-key,no-seeds"),
         ]);
         builder.AddSwim();
 

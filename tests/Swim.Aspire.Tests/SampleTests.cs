@@ -22,6 +22,7 @@ public sealed class SampleTests
 
         using var client = app.CreateHttpClient("service");
         await AllAreKnownAsync(client).Within("one of three knows the others", Start);
+        Assert.Contains("127.0.0.1", await client.GetStringAsync("/swim/members", Deadline.Token));
     }
 
     private static async Task AllAreKnownAsync(HttpClient client)

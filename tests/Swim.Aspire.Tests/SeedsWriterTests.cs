@@ -31,6 +31,19 @@ public sealed class SeedsWriterTests : IDisposable
     }
 
     [Fact]
+    public async Task No_other_user_can_enter_the_folder_of_the_file()
+    {
+        await WriteAsync();
+
+        // On Windows, the temporary folder belongs to the user.
+        Assert.True(
+            OperatingSystem.IsWindows()
+                || File.GetUnixFileMode(Path.GetDirectoryName(_cluster.SeedsFile)!)
+                    == (UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute)
+        );
+    }
+
+    [Fact]
     public async Task A_write_that_fails_is_tried_again()
     {
         var obstacle = Directory.CreateDirectory(_cluster.SeedsFile + ".next");

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using Aspire.Hosting.ApplicationModel;
 
 namespace Aspire.Hosting;
@@ -11,12 +10,14 @@ public static class SwimClusterBuilderExtensions
 {
     internal const string EndpointName = "swim";
 
-    private const int KeySize = 32;
-
     /// <summary>
     /// Adds a Swim cluster resource to the AppHost. Resources become its members by calling
     /// <c>WithReference</c> with it.
     /// </summary>
+    /// <remarks>
+    /// The members encrypt their traffic with the key in the secret parameter <c>NAME-key</c>. A deployment needs a value for that
+    /// parameter. Without a value, an AppHost that runs locally makes a key for that run.
+    /// </remarks>
     /// <param name="builder">The builder of the AppHost.</param>
     /// <param name="name">The name of the resource, and of the cluster: members of clusters with other names are refused.</param>
     /// <returns>The builder of the cluster.</returns>
@@ -29,19 +30,19 @@ public static class SwimClusterBuilderExtensions
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
 
         return builder
-            .AddResource(new SwimClusterResource(name))
+            .AddResource(new SwimClusterResource(name) { Key = ClusterKey.CreateParameter(builder, name) })
             .WithInitialState(new() { ResourceType = "SwimCluster", Properties = [] })
             .ExcludeFromManifest()
             .OnInitializeResource(SeedsWriter.RunAsync);
     }
 
     /// <summary>
-    /// Gives all members of the cluster a shared key, with which they encrypt their traffic.
+    /// Chooses the parameter that holds the key with which the members of the cluster encrypt their traffic.
     /// </summary>
     /// <param name="cluster">The builder of the cluster.</param>
     /// <param name="key">
-    /// The key: a secret parameter with 32 bytes in Base64, as <c>swim keygen</c> makes them. Null adds the parameter
-    /// <c>NAME-key</c>, which is a new key each time that the AppHost starts.
+    /// The key: a secret parameter with 32 bytes in Base64, as <c>swim keygen</c> makes them. Null keeps the
+    /// cluster's parameter <c>NAME-key</c>.
     /// </param>
     /// <returns>The builder of the cluster.</returns>
     /// <exception cref="ArgumentException">The parameter is not secret.</exception>
@@ -60,12 +61,7 @@ public static class SwimClusterBuilderExtensions
             );
         }
 
-        key ??= cluster.ApplicationBuilder.AddParameter(
-            $"{cluster.Resource.Name}-key",
-            CreateKey,
-            secret: true
-        );
-        cluster.Resource.Key = key.Resource;
+        cluster.Resource.Key = key?.Resource ?? cluster.Resource.Key;
         return cluster;
     }
 
@@ -146,6 +142,4 @@ public static class SwimClusterBuilderExtensions
             .WithEnvironment(SeedsWriter.AddressVariable, $"127.0.0.1:{port}")
             .WithEnvironment(context => context.EnvironmentVariables["Swim__SeedsFile"] = cluster.SeedsFile);
     }
-
-    private static string CreateKey() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(KeySize));
 }

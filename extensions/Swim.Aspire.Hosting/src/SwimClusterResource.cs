@@ -12,7 +12,7 @@ public sealed class SwimClusterResource(string name) : Resource(name)
     private object? _making;
 
     /// <summary>
-    /// The parameter that holds the cluster's encryption key in Base64, or null if traffic is not encrypted.
+    /// The parameter that holds the cluster's encryption key in Base64. It is null only if <c>AddSwimCluster</c> did not create this resource.
     /// </summary>
     public ParameterResource? Key { get; internal set; }
 
