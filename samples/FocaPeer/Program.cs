@@ -4,9 +4,12 @@ using Swim.Foca;
 using Swim.Host;
 
 // Joins services in Rust that use foca 1.0, and prints who comes and goes until Ctrl+C.
-if (args is not [var bind, var seed])
+if (args is not [var bind, var seed, .. ([] or ["no-key"]) and var acknowledged])
 {
     Console.Error.WriteLine("Type: dotnet run --project samples/FocaPeer -- 127.0.0.1:9011 127.0.0.1:9001");
+    Console.Error.WriteLine(
+        "foca has no encryption. To listen beyond loopback in a network that you trust, add the argument no-key."
+    );
     return 2;
 }
 
@@ -22,6 +25,7 @@ await using var node = SwimNode.Start(
     {
         BindEndPoint = IPEndPoint.Parse(bind),
         Seeds = [SeedAddress.Parse(seed)],
+        AcknowledgedChecks = acknowledged,
         // The same as in Rust: Config::new_lan(10) and BincodeCodec(bincode::config::standard()).
         Config = SwimConfig.FocaLan(10),
         WireProtocol = FocaProtocol.ForNodes(FocaFormat.Bincode, ignoresRefutedDowns: true),

@@ -8,7 +8,7 @@ public sealed class LoginLimit : IRateLimiterPolicy<string>
 {
     public Func<OnRejectedContext, CancellationToken, ValueTask> OnRejected => RefuseAsync;
 
-    // Behind a proxy, a real application gets the client's address from UseForwardedHeaders.
+    // Behind a proxy, RemoteIpAddress is the visitor's address only with ASPNETCORE_FORWARDEDHEADERS_ENABLED, which the files in deploy set.
     public RateLimitPartition<string> GetPartition(HttpContext httpContext) =>
         httpContext.Request.Query["handler"].Contains("LogIn", StringComparer.OrdinalIgnoreCase)
             ? httpContext

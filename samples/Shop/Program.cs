@@ -13,7 +13,7 @@ var logins = builder
     .Services.AddDataProtection()
     .SetApplicationName($"shop-{builder.Environment.EnvironmentName}");
 
-// With a directory, logins also survive the stop of all instances.
+// In a container, logins survive the stop of all instances only with a directory on a volume.
 if (builder.Configuration["LoginKeys"] is { } directory)
 {
     logins.PersistKeysToSwim(new DirectoryInfo(directory));
@@ -54,7 +54,9 @@ app.UseStaticFiles();
 app.UseRateLimiter();
 app.MapRazorPages().RequireRateLimiting(nameof(LoginLimit));
 app.MapHub<ChatHub>("/chat").RequireAuthorization();
-app.MapSwim("/swim");
+
+// Anyone can log in here, so the dashboard cannot use a policy. Outside Development, it is closed to requests without this token.
+app.MapSwim("/swim", new() { ControlToken = app.Configuration["SWIM_CONTROL_TOKEN"] });
 
 // Kubernetes sends requests to an instance that has joined, and restarts one that does not answer at all.
 app.MapHealthChecks("/ready", new() { ResultStatusCodes = { [HealthStatus.Degraded] = 503 } });

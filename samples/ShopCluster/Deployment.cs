@@ -4,7 +4,7 @@ using Swim.Host;
 namespace ShopCluster;
 
 /// <summary>The running instances of the shop, each in a process of its own.</summary>
-internal sealed class Deployment(ISwimCluster cluster) : IAsyncDisposable
+internal sealed class Deployment(ISwimCluster cluster, string key, string token) : IAsyncDisposable
 {
     private readonly DirectoryInfo _store = Directory.CreateTempSubdirectory("swim-shop-");
     private readonly Queue<(string Name, Process Process)> _instances = new();
@@ -57,8 +57,11 @@ internal sealed class Deployment(ISwimCluster cluster) : IAsyncDisposable
             $"--Swim:Seeds={cluster.LocalEndPoint}",
             $"--Swim:Name={name}",
             $"--Store={_store.FullName}",
+            $"--LoginKeys={Path.Combine(_store.FullName, name, "logins")}",
             "--StopAtEndOfInput=true",
             "--Logging:LogLevel:Default=Warning",
+            // ASP.NET Core would warn that the keys of logins are not encrypted in their temporary folder.
+            "--Logging:LogLevel:Microsoft.AspNetCore.DataProtection=Error",
         ];
 
         return Process.Start(
@@ -67,8 +70,15 @@ internal sealed class Deployment(ISwimCluster cluster) : IAsyncDisposable
                 WorkingDirectory = project,
                 RedirectStandardInput = true,
 
-                // On Linux and macOS, ASP.NET Core keeps its keys there by default. Separate machines would not share that folder.
-                Environment = { ["LOCALAPPDATA"] = Path.Combine(_store.FullName, name) },
+                Environment =
+                {
+                    // Other users of this machine can read a process's arguments, but not its environment.
+                    ["Swim__Keys"] = key,
+                    ["SWIM_CONTROL_TOKEN"] = token,
+
+                    // On Linux and macOS, ASP.NET Core keeps its keys there by default. Separate machines would not share that folder.
+                    ["LOCALAPPDATA"] = Path.Combine(_store.FullName, name),
+                },
             }
         )!;
     }

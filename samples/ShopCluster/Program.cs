@@ -1,10 +1,16 @@
 // Starts three instances of samples/Shop, and is the round-robin proxy in front of them. It stands in for your orchestrator and your
 // load balancer.
+using System.Security.Cryptography;
 using ShopCluster;
 using Swim.Host;
 using Swim.ServiceDiscovery;
 
 var builder = WebApplication.CreateSlimBuilder(args);
+
+// All processes end with this program, so it can make a new key for the cluster and a new token for the dashboard at each start.
+var key = SwimKey.Create().Reveal();
+var token = RandomNumberGenerator.GetHexString(32);
+builder.Configuration["Swim:Keys"] = key;
 
 // The proxy is a member of the cluster, so it knows which instances are ready. It is also their seed.
 builder.Services.AddSwim();
@@ -24,9 +30,10 @@ var stopping = app.Lifetime.ApplicationStopping;
 
 try
 {
-    await using var deployment = new Deployment(app.Services.GetRequiredService<ISwimCluster>());
+    await using var deployment = new Deployment(app.Services.GetRequiredService<ISwimCluster>(), key, token);
     await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => deployment.AddAsync(stopping)));
     Console.WriteLine($"The shop is open at {app.Urls.First()}");
+    Console.WriteLine($"Its dashboard is at {app.Urls.First()}/swim/#token={token}");
     Console.WriteLine(
         "Press Enter to replace the oldest instance, type 'kill' to crash it, or 'quit' to stop."
     );

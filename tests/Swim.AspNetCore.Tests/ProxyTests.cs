@@ -79,6 +79,7 @@ public sealed class ProxyTests
     {
         await using var sample = new SampleProcess(
             "PeerList",
+            "--environment=Development",
             "--Urls=http://127.0.0.1:0",
             "--Swim:Bind=127.0.0.1:0",
             $"--Swim:MinimumMembers={minimum}"

@@ -9,6 +9,8 @@ public sealed class ShopTests(Chromium browser) : IClassFixture<Chromium>
     {
         await using var cluster = new SampleProcess("ShopCluster", "--Urls=http://127.0.0.1:0");
         var url = (await cluster.LineAsync("The shop is open at")).Split(' ')[^1];
+        var dashboard = (await cluster.LineAsync("Its dashboard is at")).Split(' ')[^1];
+        await AssertDashboardNeedsTheTokenAsync(url, dashboard.Split("#token=")[1]);
         string[] first = ["shop-1", "shop-2", "shop-3"];
         var ann = await ShopPage.LogInAsync(browser, url, "Ann");
         var bob = await ShopPage.LogInAsync(browser, url, "Bob");
@@ -49,6 +51,16 @@ public sealed class ShopTests(Chromium browser) : IClassFixture<Chromium>
         await browser.ClosePagesAsync();
         await cluster.TypeAsync("quit");
         await cluster.EndsAsync();
+    }
+
+    private static async Task AssertDashboardNeedsTheTokenAsync(string url, string token)
+    {
+        using var client = new HttpClient();
+        using var refused = await client.GetAsync($"{url}/swim/members", Deadline.Token);
+        Assert.Equal(403, (int)refused.StatusCode);
+
+        client.DefaultRequestHeaders.Authorization = new("Bearer", token);
+        Assert.Contains("proxy", await client.GetStringAsync($"{url}/swim/members", Deadline.Token));
     }
 
     /// <summary>Reloads until each instance has shown the same cached list twice. Every page must show the login and the price.</summary>

@@ -96,6 +96,7 @@ public sealed class SampleTests : IAsyncDisposable
     {
         var process = new SampleProcess(
             "Prices",
+            "--environment=Development",
             "--Urls=http://127.0.0.1:0",
             $"--Store={_store["prices"]}",
             $"--Swim:Bind={bind}",

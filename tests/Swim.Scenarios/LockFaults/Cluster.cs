@@ -1,3 +1,5 @@
+using Swim.Host;
+
 namespace Swim.Scenarios.LockFaults;
 
 /// <summary>Instances of the sample and a database, each on a machine of its own. No relay hides a lost machine from the database.</summary>
@@ -6,6 +8,7 @@ namespace Swim.Scenarios.LockFaults;
 internal sealed class Cluster(int size, string bridge, string name, SemaphoreSlim starts)
     : ProcessCluster<Instance>
 {
+    private readonly string _key = SwimKey.Create().Reveal();
     private PostgresServer? _database;
 
     public int Size => size;
@@ -92,7 +95,10 @@ internal sealed class Cluster(int size, string bridge, string name, SemaphoreSli
             "--Urls=http://127.0.0.1:0",
             $"--ConnectionStrings:Shop={Database.ConnectionString}",
             $"--Swim:Bind={Network.AddressOf(machine)}:7946",
-            .. machine == SpareMachine ? Array.Empty<string>() : [$"--Swim:Seeds={string.Join(',', seeds)}"],
+            $"--Swim:Keys={_key}",
+            machine == SpareMachine
+                ? "--Swim:AcknowledgedChecks=no-seeds"
+                : $"--Swim:Seeds={string.Join(',', seeds)}",
         ];
         return Add(Instance.Start(Network.On(machine), clockOffset, settings), machine);
     }

@@ -20,6 +20,7 @@ internal sealed partial class Gateway : IAsyncDisposable
     {
         var process = new SampleProcess(
             "Gateway",
+            "--environment=Development",
             "--Urls=http://127.0.0.1:0",
             "--Swim:Bind=127.0.0.1:0",
             "--Swim:Preset=Local",

@@ -113,6 +113,7 @@ internal sealed class Shop : IAsyncDisposable
     private static SampleProcess Serve(string seed) =>
         new(
             "CallByName",
+            "--environment=Development",
             "--Urls=http://127.0.0.1:0",
             "--Swim:Bind=127.0.0.1:0",
             "--Swim:Preset=Local",
