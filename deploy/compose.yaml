@@ -21,8 +21,10 @@ services:
       Swim__ClusterName: shop-production
       Swim__KeysFile: /run/secrets/swim.keys
       Swim__Encryption: Required
-      # nginx does not pass requests for the dashboard on, and the replicas publish no port.
-      Swim__AcknowledgedChecks__0: open-dashboard
+      # The shop takes a visitor's address from nginx. Publish no port of the replicas, or a visitor could choose that address.
+      ASPNETCORE_FORWARDEDHEADERS_ENABLED: "true"
+      # The dashboard stays closed unless your environment has this variable.
+      SWIM_CONTROL_TOKEN:
     secrets: [swim.keys]
     volumes:
       # Compose replaces all replicas together, so logins survive a new version only on a volume.

@@ -1,5 +1,5 @@
 # Three members that find each other through the headless service. Its name resolves to the addresses of all pods, and
-# the members resolve it again every minute.
+# the members resolve it again every minute. README.md says how to create the Secret with their key.
 apiVersion: v1
 kind: Service
 metadata:
@@ -38,6 +38,9 @@ spec:
     spec:
       # It covers the host's ShutdownTimeout, and five times LeaveTimeout.
       terminationGracePeriodSeconds: 40
+      # The group "app" of Microsoft's images. Only that group may read the keys.
+      securityContext:
+        fsGroup: 1654
       containers:
         - name: peer-list
           image: peer-list:latest
@@ -73,6 +76,10 @@ spec:
                   fieldPath: metadata.name
             - name: Swim__Seeds__0
               value: peers:7946
+            - name: Swim__KeysFile
+              value: /etc/swim/swim.keys
+            - name: Swim__Encryption
+              value: Required
             - name: Swim__MinimumMembers
               value: "2"
           readinessProbe:
@@ -86,3 +93,13 @@ spec:
               memory: 64Mi
             limits:
               memory: 256Mi
+          # With subPath, the pod would not see a change of the Secret.
+          volumeMounts:
+            - name: keys
+              mountPath: /etc/swim
+              readOnly: true
+      volumes:
+        - name: keys
+          secret:
+            secretName: peer-list-swim
+            defaultMode: 288 # 0440

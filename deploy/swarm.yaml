@@ -29,8 +29,10 @@ services:
       Swim__ClusterName: shop-production
       Swim__KeysFile: /run/secrets/swim.keys
       Swim__Encryption: Required
-      # nginx does not pass requests for the dashboard on, and the tasks publish no port.
-      Swim__AcknowledgedChecks__0: open-dashboard
+      # The shop takes a visitor's address from nginx. Publish no port of the tasks, or a visitor could choose that address.
+      ASPNETCORE_FORWARDEDHEADERS_ENABLED: "true"
+      # The dashboard stays closed unless your environment has this variable.
+      SWIM_CONTROL_TOKEN:
     secrets: [swim.keys]
     # Each node has its own volumes. That is enough for the keys of logins, but the prices need a shared volume or a database.
     volumes:
@@ -53,12 +55,15 @@ networks:
       config:
         - subnet: 10.0.46.0/24
 
+# Swarm cannot change a config or a secret, so raise the number in its name whenever its file changes.
 configs:
   nginx.conf:
+    name: shop-nginx-1
     file: nginx.conf
 
 secrets:
   swim.keys:
+    name: shop-keys-1
     file: secrets/swim.keys
 
 volumes:

@@ -108,6 +108,10 @@ spec:
               value: /etc/swim/swim.keys
             - name: Swim__Encryption
               value: Required
+            # The application takes a visitor's address from the last entry of X-Forwarded-For, which the ingress writes.
+            # Remove this variable if visitors reach the pods without such a proxy, because they could then choose their address.
+            - name: ASPNETCORE_FORWARDEDHEADERS_ENABLED
+              value: "true"
           # A stopping pod answers until the Service has learned of the stop. DrainTime could wait too, but a deletion
           # without grace would then kill the member before it has left. This needs Kubernetes 1.30.
           lifecycle:

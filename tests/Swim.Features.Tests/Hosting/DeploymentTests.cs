@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using k8s;
 using k8s.Models;
+using Microsoft.AspNetCore.Http.Connections;
 
 namespace Swim.Features.Tests;
 
@@ -46,7 +47,10 @@ public sealed class DeploymentTests
             manifests.OfType<V1Service>(),
             service => service.Spec.ClusterIP == "None"
         );
-        var settings = pod.Spec.Containers.Single().Env.Where(variable => variable.Name != "POD_IP").ToList();
+        var settings = pod
+            .Spec.Containers.Single()
+            .Env.Where(variable => variable.Name.StartsWith("Swim__", StringComparison.Ordinal))
+            .ToList();
 
         Assert.True(headless.Spec.PublishNotReadyAddresses);
         Assert.Equal(pod.Metadata.Labels, headless.Spec.Selector);
@@ -96,6 +100,90 @@ public sealed class DeploymentTests
         );
     }
 
+    [Fact]
+    public void Each_pod_reads_its_key_from_a_Secret_that_the_manual_creates()
+    {
+        V1PodSpec[] pods =
+        [
+            .. AllManifests().OfType<V1Deployment>().Select(one => one.Spec.Template.Spec),
+            .. AllManifests().OfType<V1StatefulSet>().Select(one => one.Spec.Template.Spec),
+        ];
+
+        Assert.NotEmpty(pods);
+        Assert.Empty(AllManifests().OfType<V1Secret>());
+        Assert.All(
+            pods,
+            pod =>
+            {
+                var container = pod.Containers.Single();
+                var file = Assert.Single(container.Env, variable => variable.Name == "Swim__KeysFile").Value;
+                var mount = Assert.Single(
+                    container.VolumeMounts,
+                    mount => file == $"{mount.MountPath}/swim.keys"
+                );
+                var secret = pod.Volumes.Single(volume => volume.Name == mount.Name).Secret;
+                Assert.NotNull(pod.SecurityContext.FsGroup);
+                Assert.Contains(
+                    $"kubectl create secret generic {secret.SecretName} --from-file=swim.keys",
+                    RepositoryFiles.Read("deploy/README.md")
+                );
+            }
+        );
+    }
+
+    [Fact]
+    public void Each_deployment_has_a_file_of_keys_and_acknowledges_no_risk() =>
+        Offenders.AssertNone(
+            from file in RepositoryFiles.Files("deploy", ".yaml", ".service")
+            let text = RepositoryFiles.Read(file)
+            where
+                !Regex.IsMatch(text, "Swim__KeysFile|--keys ")
+                || text.Contains("acknowledge", StringComparison.OrdinalIgnoreCase)
+            select file
+        );
+
+    [Theory]
+    [InlineData("compose.yaml")]
+    [InlineData("swarm.yaml")]
+    [InlineData("web-app.yaml")]
+    public void An_application_behind_a_proxy_reads_the_address_of_its_visitor(string file) =>
+        Assert.Matches(
+            "ASPNETCORE_FORWARDEDHEADERS_ENABLED\\W+(value: \")?true",
+            RepositoryFiles.Read("deploy", file)
+        );
+
+    /// <summary>The shop's hub is never quiet for that long, so <c>.ci/docker</c> cannot show this.</summary>
+    [Theory]
+    [InlineData("deploy/nginx.conf")]
+    [InlineData("samples/Blazor/README.md")]
+    public void The_proxy_waits_longer_than_a_quiet_long_poll(string file)
+    {
+        var seconds = Regex.Match(RepositoryFiles.Read(file), @"proxy_read_timeout (\d+)s;").Groups[1].Value;
+
+        Assert.True(int.TryParse(seconds, out var timeout), "nginx waits only 60 seconds by default");
+        Assert.True(timeout > new LongPollingOptions().PollTimeout.TotalSeconds);
+    }
+
+    /// <summary>Without a launch profile, <c>dotnet run</c> means Production, where a service needs seeds and a key.</summary>
+    [Fact]
+    public void Each_sample_service_runs_in_Development_or_has_a_key() =>
+        Offenders.AssertNone(
+            from program in RepositoryFiles.Files("samples", ".cs")
+            let code = RepositoryFiles.Read(program)
+            let profile = RepositoryFiles.PathOf(
+                Path.GetDirectoryName(program)!,
+                "Properties",
+                "launchSettings.json"
+            )
+            where
+                code.Contains("AddSwim()", StringComparison.Ordinal)
+                && !code.Contains("Swim:Keys", StringComparison.Ordinal)
+            where
+                !File.Exists(profile)
+                || !File.ReadAllText(profile).Contains("\"Development\"", StringComparison.Ordinal)
+            select program
+        );
+
     /// <summary>A network policy can name only TCP, UDP and SCTP.</summary>
     [Fact]
     public void No_page_asks_for_a_network_policy_that_allows_ICMP() =>
@@ -134,16 +222,16 @@ public sealed class DeploymentTests
     public void Every_setting_is_an_option_that_can_be_used(string pod, string bound)
     {
         var container = Manifests.OfType<V1StatefulSet>().Single().Spec.Template.Spec.Containers.Single();
+        using var folder = new Folder();
+        File.WriteAllText(folder["swim.keys"], SwimKey.Create().Reveal());
         var settings = container
             .Env.Where(variable => variable.Name.StartsWith("Swim__", StringComparison.Ordinal))
             .Select(variable =>
                 (
                     Key: variable.Name["Swim__".Length..].Replace("__", ":", StringComparison.Ordinal),
-                    Value: (variable.Value ?? "peer-list-0").Replace(
-                        "$(POD_IP)",
-                        pod,
-                        StringComparison.Ordinal
-                    )
+                    Value: (variable.Value ?? "peer-list-0")
+                        .Replace("/etc/swim/swim.keys", folder["swim.keys"], StringComparison.Ordinal)
+                        .Replace("$(POD_IP)", pod, StringComparison.Ordinal)
                 )
             )
             .ToArray();

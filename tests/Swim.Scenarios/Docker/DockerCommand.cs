@@ -28,8 +28,8 @@ internal static class DockerCommand
         await Clock.UntilAsync(
             async () =>
                 (await containers.ListAsync()).Count(containers.HasJoined) == 3
-                && await HidesDashboardAsync(customer),
-            "three containers have joined, and nginx refuses the dashboard"
+                && await AnswersAsync(customer),
+            "three containers have joined, and nginx reaches them"
         );
         await customer.LogInAsync(Proxy);
         var targets = new SaveTargets(containers, Proxy);
@@ -38,10 +38,15 @@ internal static class DockerCommand
         var report = new Report(isJson: false);
         var failed = 0;
 
-        // The first step judges the warnings of the start.
-        foreach (
-            var step in platform.Steps.Prepend(new("start", IsOrderly: true, 3, _ => Task.CompletedTask))
-        )
+        DockerStep[] steps =
+        [
+            // The first step judges the warnings of the start.
+            new("start", IsOrderly: true, 3, _ => Task.CompletedTask),
+            new("visitors", IsOrderly: true, 3, _ => Visitors.CheckAsync(customer)),
+            .. platform.Steps,
+        ];
+
+        foreach (var step in steps)
         {
             var (row, violations) = await runner.TakeAsync(step);
             report.Add(row);
@@ -52,16 +57,16 @@ internal static class DockerCommand
         return failed;
     }
 
-    private static async Task<bool> HidesDashboardAsync(Customer customer)
+    private static async Task<bool> AnswersAsync(Customer customer)
     {
         try
         {
-            await customer.GetAsync(new Uri(Proxy, "/Swim/keys"));
-            return false;
+            await customer.ReadAsync(Proxy);
+            return true;
         }
-        catch (HttpRequestException error)
+        catch (HttpRequestException)
         {
-            return error.StatusCode == System.Net.HttpStatusCode.NotFound;
+            return false;
         }
     }
 }

@@ -1,3 +1,4 @@
+using Swim.Host;
 using static Swim.Scenarios.Docker.Containers;
 
 namespace Swim.Scenarios.Docker;
@@ -65,6 +66,7 @@ internal sealed record Platform(string Label, Func<Task> StartAsync, DockerStep[
                 3,
                 runner => runner.ReplaceAllAsync(() => DeployStackAsync(SecondRuntime, "localhost/shop:2"))
             ),
+            new("new-key", IsOrderly: true, 3, ChangeKeyAsync),
             new(
                 "scale-out",
                 IsOrderly: true,
@@ -79,9 +81,33 @@ internal sealed record Platform(string Label, Func<Task> StartAsync, DockerStep[
         Tool.RunAsync([
             "env",
             $"RUNTIME_IMAGE={runtime}",
-            .. "docker compose -f deploy/compose.yaml -f observed.yaml up --detach --pull=never".Split(' '),
+            .. "docker compose -f deploy/compose.yaml -f observed.yaml -f published.yaml up --detach --pull=never".Split(
+                ' '
+            ),
             .. options,
         ]);
+
+    /// <summary>Changes the key of the stack in the three deployments of <c>deploy/README.md</c>.</summary>
+    private static async Task ChangeKeyAsync(DockerRunner runner)
+    {
+        const string Keys = "deploy/secrets/swim.keys";
+        const string Stack = "deploy/swarm.yaml";
+        var (old, next) = ((await File.ReadAllTextAsync(Keys)).Trim(), SwimKey.Create().Reveal());
+        var stack = await File.ReadAllTextAsync(Stack);
+        string[][] rounds =
+        [
+            [old, next],
+            [next, old],
+            [next],
+        ];
+
+        foreach (var (round, keys) in rounds.Index())
+        {
+            await File.WriteAllLinesAsync(Keys, keys);
+            await File.WriteAllTextAsync(Stack, stack.Replace("shop-keys-1", $"shop-keys-{round + 2}"));
+            await runner.ReplaceAllAsync(() => DeployStackAsync(SecondRuntime, "localhost/shop:2"));
+        }
+    }
 
     private static async Task DeployStackAsync(string runtime, string image)
     {
@@ -96,7 +122,7 @@ internal sealed record Platform(string Label, Func<Task> StartAsync, DockerStep[
         await Tool.RunAsync([
             "env",
             $"SHOP_IMAGE={image}",
-            .. "docker stack deploy -c deploy/swarm.yaml -c observed.yaml --resolve-image=never shop".Split(
+            .. "docker stack deploy --with-registry-auth -c deploy/swarm.yaml -c observed.yaml --resolve-image=never shop".Split(
                 ' '
             ),
         ]);

@@ -10,6 +10,8 @@ internal sealed record Page(string Pod, bool IsLoggedIn, decimal Price, string L
 /// <summary>A user who logs in once, and keeps that cookie and one antiforgery token for the whole test. No request is repeated.</summary>
 internal sealed class Customer : IDisposable
 {
+    // The test's additions to the manifests give this token to the shop.
+    private const string ControlToken = "the-token-of-the-test";
     private const string Product = "Fins";
 
     // A save may wait ten seconds for the cache of a frozen pod.
@@ -27,6 +29,9 @@ internal sealed class Customer : IDisposable
     private readonly List<string> _cookies = [];
     private string _token = "";
 
+    /// <summary>The value of this user's header <c>Cookie</c>.</summary>
+    public string Cookies => string.Join("; ", _cookies);
+
     public async Task LogInAsync(Uri shop)
     {
         await FetchTokenAsync(shop);
@@ -41,7 +46,7 @@ internal sealed class Customer : IDisposable
     /// <exception cref="OperationCanceledException">There was no answer in time.</exception>
     public async Task<Page> ReadAsync(Uri shop)
     {
-        var html = await GetAsync(shop);
+        var html = await GetAsync(new(HttpMethod.Get, shop));
         return new Page(
             TextOf("instance"),
             TextOf("user") != "",
@@ -68,13 +73,22 @@ internal sealed class Customer : IDisposable
         };
     }
 
-    public async Task<string> GetAsync(Uri address)
-    {
-        using var response = await SendAsync(new(HttpMethod.Get, address), ReadTimeout);
-        return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
-    }
+    /// <summary>Reads a route of the dashboard with its token, as an operator does.</summary>
+    public Task<string> ReadDashboardAsync(Uri shop, string route) =>
+        GetAsync(
+            new(HttpMethod.Get, new Uri(shop, $"/swim/{route}"))
+            {
+                Headers = { Authorization = new("Bearer", ControlToken) },
+            }
+        );
 
     public void Dispose() => _http.Dispose();
+
+    private async Task<string> GetAsync(HttpRequestMessage request)
+    {
+        using var response = await SendAsync(request, ReadTimeout);
+        return await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+    }
 
     private async Task FetchTokenAsync(Uri shop)
     {
@@ -111,7 +125,7 @@ internal sealed class Customer : IDisposable
 
         // The Service chooses a pod for each connection, and HttpClient would hide a failure on a reused one.
         request.Headers.ConnectionClose = true;
-        request.Headers.TryAddWithoutValidation("Cookie", string.Join("; ", _cookies));
+        request.Headers.TryAddWithoutValidation("Cookie", Cookies);
         return await _http.SendAsync(request, deadline.Token);
     }
 }

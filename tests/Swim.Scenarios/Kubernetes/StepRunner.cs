@@ -158,9 +158,7 @@ internal sealed class StepRunner(Deployment deployment, Customer customer, Traff
         {
             await Clock.UntilAsync(
                 async () =>
-                    JsonNode.Parse(await customer.GetAsync(new Uri(pod.Address, "/swim/keys")))![
-                        "keys"
-                    ]!.AsArray()
+                    JsonNode.Parse(await customer.ReadDashboardAsync(pod.Address, "keys"))!["keys"]!.AsArray()
                         is [{ } only]
                     && (string?)only["id"] == id,
                 $"{pod.Name} has only the new key"

@@ -14,6 +14,7 @@ patches:
               - name: web
                 env:
                   - { name: Store, value: /var/lib/store }
+                  - { name: SWIM_CONTROL_TOKEN, value: the-token-of-the-test }
                   - { name: ASPNETCORE_HOSTINGSTARTUPASSEMBLIES, value: Swim.Scenarios }
                   - { name: Logging__Console__FormatterName, value: simple }
                   - { name: Logging__Console__FormatterOptions__SingleLine, value: "true" }
