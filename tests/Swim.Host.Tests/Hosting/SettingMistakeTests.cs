@@ -37,6 +37,8 @@ public sealed class SettingMistakeTests : IDisposable
     [InlineData("Keys:0=", "Entry 1 of Keys is invalid")]
     [InlineData("Keys:0=" + KeyText + "|Keys:1=typo", "Entry 2 of Keys is invalid")]
     [InlineData("Keys:0:Value=" + KeyText, "Swim:Keys:0 is a list or a section")]
+    [InlineData("Tags=\u001B[2J", @"has '\u001B[2J'")]
+    [InlineData("Bind=\u001B[2J", @"but is '\u001B[2J'")]
     [InlineData("Bind=", "Bind must be ADDRESS:PORT")]
     [InlineData("Bind=010.0.0.5", "but is '010.0.0.5'")]
     [InlineData("Advertise=eth1", "needs 0.0.0.0:7946 as Bind, and")]

@@ -21,7 +21,7 @@ internal sealed class MemberSettings : IDisposable
 
         foreach (var mistake in options.Mistakes.Where(mistake => !options.Ignores(mistake.Name)))
         {
-            Problems.Add(mistake.Message);
+            Problems.Add(PrintableText.Of(mistake.Message));
         }
 
         var parsed = options.ToNodeOptions(Problems);

@@ -152,6 +152,5 @@ internal sealed class Setting(List<ConfiguredValue> values)
             ? throw Wrong($"{number}ms for milliseconds, or {number}s for seconds")
         : DurationText.Read(text) ?? throw Wrong(DurationText.Advice(text));
 
-    private FormatException Wrong(string advice) =>
-        new($"{Path} is '{PrintableText.Of(Raw()!)}'. Write {advice}.");
+    private FormatException Wrong(string advice) => new($"{Path} is '{Raw()}'. Write {advice}.");
 }

@@ -125,7 +125,7 @@ internal static class SettingsBinder
             : $"The settings are {string.Join(", ", Names)}. The options of features are set in code.";
         return (
             child.Key,
-            $"{PrintableText.Of(child.Path)} is not a setting. {advice} If your own code reads it, list it in IgnoredSettings."
+            $"{child.Path} is not a setting. {advice} If your own code reads it, list it in IgnoredSettings."
         );
     }
 

@@ -23,7 +23,7 @@ internal sealed partial class StartupProblems
         catch (Exception exception)
             when (exception is ArgumentException or FormatException || TextFile.IsFault(exception))
         {
-            Add(exception.Message.Split(" (Parameter '")[0]);
+            Add(PrintableText.Of(exception.Message.Split(" (Parameter '")[0]));
             return false;
         }
     }
