@@ -132,6 +132,8 @@ items:
     items:
       - name: Settings
         href: docs/settings.md
+      - name: Options of SwimNode
+        href: docs/node-options.md
       - name: Log entries
         href: docs/logs.md
       - name: Metrics and traces

@@ -36,6 +36,21 @@ public sealed partial class ManualTests
         string subject
     ) => Assert.Contains(subject, RepositoryFiles.Read(page), StringComparison.Ordinal);
 
+    [Fact]
+    public void The_page_on_the_options_of_a_node_has_a_place_for_each_option()
+    {
+        var names = OptionInTable().Matches(RepositoryFiles.Read("docs/node-options.md"));
+
+        Assert.Equal(
+            typeof(Host.SwimNodeOptions).GetProperties().Select(option => option.Name).Order(),
+            names.SelectMany(row => row.Groups["name"].Captures).Select(name => name.Value).Order()
+        );
+    }
+
+    // A row begins with one option, or with a subject and a list of options.
+    [GeneratedRegex(@"(?m)^\| ([a-z ]+\| )?(`(?<name>\w+)`,? )+\|")]
+    private static partial Regex OptionInTable();
+
     [GeneratedRegex(@"\d+\.\d+\.\d+-alpha\.[\d.]*\d")]
     private static partial Regex Version();
 }
