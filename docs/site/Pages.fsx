@@ -106,11 +106,6 @@ let private sourcePage (path: string) =
 
     $"---\n_disableToc: true\n_disableAffix: true\n_disableBreadcrumb: true\n_noindex: true\n---\n# {path}\n\n{content}\n"
 
-/// A page that only says where its subject is now, because a released package names it. The navigation and the search omit it.
-let private hasMoved (page: string) = (read $"{root}/{page}").Contains "\n\nThis page has moved to "
-
-let private frontMatterOf (page: string) = if hasMoved page then "---\n_noindex: true\n---\n" else ""
-
 /// Writes the pages of the navigation and everything that they link to. Returns the faults of the navigation.
 let prepare () =
     let reached = HashSet<string>()
@@ -119,12 +114,9 @@ let prepare () =
         if reached.Add path then
             let target = $"{work}/pages/{placeOf path}"
 
-            if isPicture path then
-                copy $"{root}/{path}" target
-            elif path.EndsWith ".md" then
-                write target (frontMatterOf path + withSiteLinks reach path)
-            else
-                write target (sourcePage path)
+            if isPicture path then copy $"{root}/{path}" target
+            elif path.EndsWith ".md" then write target (withSiteLinks reach path)
+            else write target (sourcePage path)
 
     let present, absent = inNavigation |> Set.partition (fun page -> File.Exists $"{root}/{page}")
     Seq.iter reach present
@@ -141,6 +133,6 @@ let prepare () =
         for page in absent do
             $"docs/site/toc.yml names {page}, which does not exist."
         for page in reached do
-            if page.EndsWith ".md" && not (inNavigation.Contains page || hasMoved page) then
+            if page.EndsWith ".md" && not (inNavigation.Contains page) then
                 $"{page} is not in the navigation. Add it to docs/site/toc.yml."
     ]

@@ -161,25 +161,6 @@ items:
             href: docs/help/exit-codes.md
       - name: Changelog
         href: CHANGELOG.md
-        items:
-          - name: 0.1.0-alpha.0.1606
-            href: releases/0.1.0-alpha.0.1606.md
-          - name: 0.1.0-alpha.0.1502
-            href: releases/0.1.0-alpha.0.1502.md
-          - name: 0.1.0-alpha.0.1369
-            href: releases/0.1.0-alpha.0.1369.md
-          - name: 0.1.0-alpha.0.1233
-            href: releases/0.1.0-alpha.0.1233.md
-          - name: 0.1.0-alpha.0.1036
-            href: releases/0.1.0-alpha.0.1036.md
-          - name: 0.1.0-alpha.0.887
-            href: releases/0.1.0-alpha.0.887.md
-          - name: 0.1.0-alpha.0.698
-            href: releases/0.1.0-alpha.0.698.md
-          - name: 0.1.0-alpha.0.459
-            href: releases/0.1.0-alpha.0.459.md
-          - name: 0.1.0-alpha.0.297
-            href: releases/0.1.0-alpha.0.297.md
   - name: Specification
     items:
       - name: Membership protocol

@@ -96,10 +96,7 @@ let tests: Test =
             <| fun folder ->
                 RepositoryFiles.Files(".", ".md", ".service")
                 // These also tell of what is refused.
-                |> Seq.filter (fun page ->
-                    page <> "CHANGELOG.md"
-                    && not (page.StartsWith "releases/")
-                    && not (page.Contains "decisions"))
+                |> Seq.filter (fun page -> page <> "CHANGELOG.md" && not (page.Contains "decisions"))
                 |> Seq.collect (fun page -> commandsIn (RepositoryFiles.Read page))
                 |> List.ofSeq
                 |> check folder
