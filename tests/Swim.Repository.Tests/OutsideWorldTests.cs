@@ -94,6 +94,7 @@ public sealed class OutsideWorldTests
     {
         ["Microsoft.Extensions.Configuration"] =
         [
+            "Swim.Aspire.Hosting/.",
             "Swim.Aspire/.",
             "Swim.Host/Hosting",
             "Swim.ServiceDiscovery/.",
