@@ -64,11 +64,10 @@ internal static class StartupChecks
     {
         var port = node.BindEndPoint.Port is > 0 and var own ? own : AddressText.DefaultPort;
         var bind = node.IsReachable ? "" : $"\n    {source.VariableOf("Bind")}=:{port}";
+        var id = CheckOfSeeds(node).Id;
 
         return $"""
-            {CheckOfSeeds(
-                node
-            ).Id}: This service has no Seeds, so each instance would be a cluster of its own, and run every job.
+            {id}: This service has no Seeds, so each instance would be a cluster of its own, and run every job.
             Give all instances the same settings, with the names or addresses of their machines:{bind}
                 {source.VariableOf("Seeds")}=host-1:{port},host-2:{port}
             If only one instance ever runs, acknowledge the check {ProductionCheck.NoSeeds.Id} instead.
@@ -78,16 +77,17 @@ internal static class StartupChecks
     private static string NoKey(SwimNodeOptions node, SettingsSource source)
     {
         var risk = $"{ProductionCheck.NoKey.Id}: {MemberChecks.RiskWithoutKey(node)}";
+        var keysFile = source.VariableOf("KeysFile");
 
         return node.WireProtocol?.IsFoca == true
             ? $"{risk}\n{MemberChecks.FocaHasNoKey}"
             : $"""
                 {risk}
-                Create one key with 'openssl rand -base64 32' or 'swim keygen'. Give it to all instances, or name a file with it in {source.VariableOf(
-                    "KeysFile"
-                )}:
+                Create one key with 'openssl rand -base64 32' or 'swim keygen'. Give it to all instances, or name a file with it in {keysFile}:
                     {source.VariableOf("Keys")}=KEY
-                If the cluster already runs without a key, a key alone would split it. Deploy the key with {source.VariableOf("Encryption")}=Accepted, then with Preferred, and then with Required.
+                If the cluster already runs without a key, a key alone would split it. Deploy the key with {source.VariableOf(
+                    "Encryption"
+                )}=Accepted, then with Preferred, and then with Required.
                 To run without a key in a trusted network, acknowledge the check {ProductionCheck.NoKey.Id} instead.
                 """;
     }
@@ -102,7 +102,7 @@ internal static class StartupChecks
 
 
             To acknowledge checks, list their ids with commas in {source.VariableOf("AcknowledgedChecks")}.
-            These names are environment variables. In appsettings.json, the same settings are in the section {source.Path}.{development}
+            The names with two underscores are environment variables. In appsettings.json, the same settings are in the section {source.Path}.{development}
             """.ReplaceLineEndings();
     }
 }
