@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Web.DataProtection;
 
@@ -10,6 +11,7 @@ public sealed class DeploymentTests : IDisposable
     private static readonly string[] ClusterKeys = [SwimKey.Create().Reveal(), SwimKey.Create().Reveal()];
 
     private readonly Folder _folder = new();
+    private FileKeyProvider? _provider;
 
     /// <summary>What distinguishes a second deployment from the first.</summary>
     public static TheoryData<string> OtherDeployments =>
@@ -19,7 +21,11 @@ public sealed class DeploymentTests : IDisposable
     public static MatrixTheoryData<string, bool> OrdinaryChanges =>
         new(["nothing", "folder", "name", "key", "name accepts folder"], [false, true]);
 
-    public void Dispose() => _folder.Dispose();
+    public void Dispose()
+    {
+        _provider?.Dispose();
+        _folder.Dispose();
+    }
 
     [Theory]
     [MemberData(nameof(OrdinaryChanges))]
@@ -32,13 +38,70 @@ public sealed class DeploymentTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(OtherDeployments))]
-    public async Task Another_deployment_gets_its_own_default_directory(string difference)
+    [InlineData("environment", false)]
+    [InlineData("name key folder", false)]
+    [InlineData("name", true)]
+    [InlineData("name folder", true)]
+    [InlineData("key folder", true)]
+    [InlineData("key folder provider", true)]
+    public async Task Another_deployment_gets_its_own_default_directory(
+        string difference,
+        bool isFirstRunning
+    )
+    {
+        await using var first = await LoginSite.StartAsync(Deployed("", hasDirectory: false));
+        var login = await first.LogInAsync("ann");
+
+        if (!isFirstRunning)
+        {
+            await first.DisposeAsync();
+        }
+
+        Assert.Equal("anonymous", await UserAtAsync(Deployed(difference, hasDirectory: false), login));
+        await first.DisposeAsync();
+        Assert.Equal("ann", await UserAtAsync(Deployed("", hasDirectory: false), login));
+    }
+
+    [Theory]
+    [InlineData("name folder", false)]
+    [InlineData("key folder", false)]
+    [InlineData("key folder provider", false)]
+    [InlineData("name key", true)]
+    public async Task After_two_changes_at_once_startup_asks_and_the_logins_survive(
+        string change,
+        bool hasDirectory
+    )
+    {
+        var login = await LogInAsync(Deployed("", hasDirectory));
+
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            LoginSite.StartAsync(Deployed(change, hasDirectory))
+        );
+        File.Delete(refused.Message.Split("delete ")[^1].TrimEnd('.'));
+
+        Assert.Equal("ann", await UserAtAsync(Deployed(change, hasDirectory), login));
+    }
+
+    [Fact]
+    public async Task A_chosen_name_keeps_its_logins_through_two_changes_at_once()
+    {
+        var login = await LogInAsync(Named(Deployed("", hasDirectory: false), "shop"));
+
+        Assert.Equal(
+            "ann",
+            await UserAtAsync(Named(Deployed("key folder", hasDirectory: false), "shop"), login)
+        );
+    }
+
+    [Fact]
+    public async Task A_rollback_over_several_changes_is_the_same_deployment()
     {
         var login = await LogInAsync(Deployed("", hasDirectory: false));
 
-        Assert.Equal("anonymous", await UserAtAsync(Deployed(difference, hasDirectory: false), login));
-        Assert.Equal("ann", await UserAtAsync(Deployed("", hasDirectory: false), login));
+        foreach (var release in (string[])["folder", "folder key", "folder key name", ""])
+        {
+            Assert.Equal("ann", await UserAtAsync(Deployed(release, hasDirectory: false), login));
+        }
     }
 
     [Theory]
@@ -127,7 +190,7 @@ public sealed class DeploymentTests : IDisposable
         await using var site = await LoginSite.StartAsync(new() { Profile = _folder["file"] });
 
         Assert.Equal("ann", await site.UserOfAsync(await site.LogInAsync("ann")));
-        await site.Log.SaysAsync("only in memory");
+        Assert.Equal(LogLevel.Warning, await site.Log.SaysAsync("no user profile that it can write to"));
     }
 
     private static async Task<string> LogInAsync(SiteSetup setup)
@@ -161,7 +224,18 @@ public sealed class DeploymentTests : IDisposable
             Swim = options =>
             {
                 options.ClusterName = differences.Contains("name") ? "other" : "shop";
-                options.Keys.Add(ClusterKeys[differences.Contains("key") ? 1 : 0]);
+                var key = ClusterKeys[differences.Contains("key") ? 1 : 0];
+
+                if (differences.Contains("provider"))
+                {
+                    File.WriteAllText(_folder["cluster.keys"], key);
+                    _provider ??= new FileKeyProvider(_folder["cluster.keys"]);
+                    options.ConfigureNode = node => node with { KeyProvider = _provider };
+                }
+                else
+                {
+                    options.Keys.Add(key);
+                }
 
                 if (differences.Contains("accepts"))
                 {

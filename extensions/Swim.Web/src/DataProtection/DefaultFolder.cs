@@ -18,7 +18,8 @@ internal sealed record DefaultFolder(string? FullName)
 
     /// <summary>
     /// Returns the key directory of a deployment, and creates it if the deployment has none; null if that is not possible. It is below this
-    /// folder, so a volume that was mounted for ASP.NET Core's keys also keeps it.
+    /// folder, so a volume that was mounted for ASP.NET Core's keys also keeps it. If the owner of a directory with keys is unclear, the result is
+    /// that directory, so that the user is asked at startup instead of losing the keys.
     /// </summary>
     public DirectoryInfo? DirectoryOf(Deployment deployment)
     {
@@ -30,20 +31,22 @@ internal sealed record DefaultFolder(string? FullName)
         try
         {
             var all = Directory.CreateDirectory(Path.Combine(FullName, "swim"));
-            return all.EnumerateDirectories($"{deployment.Prefix}-*").Where(IsOwn).MinBy(own => own.Name)
+            var prefix = $"{deployment.Prefix}-{KeyRingEntry.HashOf($"{deployment.Environment}")}-";
+            var known =
+                from directory in all.EnumerateDirectories($"{prefix}*")
+                let users = new DirectoryUsers(directory.FullName, deployment)
+                let owner = users.FindOwner()
+                where owner == Owner.Same || (owner != Owner.Other && directory.EnumerateFiles("*.xml").Any())
+                orderby owner, users.CountDifferences(), directory.Name
+                select directory;
+            return known.FirstOrDefault()
                 ?? all.CreateSubdirectory(
-                    $"{deployment.Prefix}-{KeyRingEntry.HashOf(string.Join('\n', deployment.NoteLines))}"
+                    prefix + KeyRingEntry.HashOf(string.Join('\n', deployment.NoteLines))
                 );
         }
         catch (Exception exception) when (KeyDirectory.IsFailure(exception))
         {
             return null;
-        }
-
-        bool IsOwn(DirectoryInfo directory)
-        {
-            using var users = new DirectoryUsers(directory.FullName, deployment);
-            return users.FindOwner() is { IsOwn: true };
         }
     }
 }

@@ -11,6 +11,9 @@ namespace Swim.Web.DataProtection;
 /// <param name="deployment">The deployment of this instance.</param>
 internal sealed class DirectoryUsers(string directory, Deployment deployment) : IDisposable
 {
+    // The most lines of a note. Each release in a new folder adds one.
+    private const int MaxLines = 200;
+
     private readonly string _folder = Path.Combine(directory, "swim-users");
 
     // The open note of this instance's folder. That note is valid only while it is open, because the folder can change with each release.
@@ -19,55 +22,46 @@ internal sealed class DirectoryUsers(string directory, Deployment deployment) : 
     private string FolderNote =>
         Path.Combine(_folder, $"{deployment.Prefix}.{KeyRingEntry.HashOf(deployment.Folder ?? "")}");
 
-    /// <summary>The path of the owner's note, and whether this deployment is that owner; null if the directory has none.</summary>
-    public (string Note, bool IsOwn)? FindOwner() =>
-        DeploymentNotes().MinBy(File.GetLastWriteTimeUtc) is { } note && Read(note) is { } lines
-            ? (note, deployment.Matches(Path.GetFileName(note), lines))
-            : null;
+    /// <summary>The path of the owner's note, which is the oldest; null if the directory has no owner.</summary>
+    public string? OwnersNote => DeploymentNotes().MinBy(File.GetLastWriteTimeUtc);
 
-    /// <summary>Records this deployment as the owner, unless another deployment owns the directory. Returns whether it is the owner.</summary>
-    public bool Claim()
-    {
-        if (FindOwner() is { IsOwn: false })
-        {
-            return false;
-        }
+    public Owner FindOwner() =>
+        ReadOwnersNote() is [_, ..] note
+            ? deployment.Compare(note, isRunning: FolderNotes().Any(IsOpen))
+            : Owner.None;
 
+    public int CountDifferences() => deployment.CountDifferences(ReadOwnersNote());
+
+    /// <summary>Records this deployment as the owner, with an instance that runs.</summary>
+    public void Claim() =>
         Try(() =>
         {
             Directory.CreateDirectory(_folder);
-            var own = Path.Combine(_folder, deployment.NoteName);
-            TextFile.Replace(own, deployment.NoteLines);
-
-            // The oldest note names the owner, so no note may be older than the one that was just written.
-            DeploymentNotes().Except([own]).ToList().ForEach(File.Delete);
+            Record();
             _running ??= new FileStream(FolderNote, FileMode.OpenOrCreate, FileAccess.Read, FileShare.Read);
         });
-        return true;
-    }
 
-    /// <summary>Records that the cluster has changed its keys. The deployment must be the owner.</summary>
+    /// <summary>Records the keys that the cluster has got since the start. The deployment must be the owner.</summary>
     public void Follow(IReadOnlyList<string> keyIds)
     {
-        if (!keyIds.ToHashSet().SetEquals(deployment.KeyIds))
+        if (keyIds.Except(deployment.KeyIds).Any())
         {
             deployment = deployment with { KeyIds = keyIds };
-            Try(() => TextFile.Replace(Path.Combine(_folder, deployment.NoteName), deployment.NoteLines));
+            Try(Record);
         }
     }
 
     /// <summary>Gives the directory up, if this deployment owns it.</summary>
     public void Release()
     {
-        if (FindOwner() is (var note, IsOwn: true))
+        if (FindOwner() == Owner.Same && OwnersNote is { } note)
         {
             Try(() => File.Delete(note));
         }
     }
 
     /// <summary>Whether an instance runs in another folder.</summary>
-    public bool HasOtherFolder() =>
-        Array.Exists(Notes($"{deployment.Prefix}.*"), file => file != FolderNote && IsOpen(file));
+    public bool HasOtherFolder() => FolderNotes().Except([FolderNote]).Any(IsOpen);
 
     public void Dispose() => _running?.Dispose();
 
@@ -78,13 +72,6 @@ internal sealed class DirectoryUsers(string directory, Deployment deployment) : 
             useFiles();
         }
         catch (Exception exception) when (KeyDirectory.IsFailure(exception)) { }
-    }
-
-    private static string[]? Read(string note)
-    {
-        string[]? lines = null;
-        Try(() => lines = File.ReadAllLines(note));
-        return lines;
     }
 
     /// <summary>Returns whether a process holds a note open, and deletes the note otherwise.</summary>
@@ -108,6 +95,23 @@ internal sealed class DirectoryUsers(string directory, Deployment deployment) : 
 
         return false;
     }
+
+    private string[] ReadOwnersNote()
+    {
+        string[] lines = [];
+        Try(() => lines = OwnersNote is { } note ? File.ReadAllLines(note) : []);
+        return lines;
+    }
+
+    /// <summary>Adds this set-up to the owner's note. The earlier set-ups stay in the note, so that a rollback is recognized.</summary>
+    private void Record()
+    {
+        var own = Path.Combine(_folder, deployment.NoteName);
+        TextFile.Replace(own, deployment.NoteLines.Union(ReadOwnersNote()).Take(MaxLines));
+        DeploymentNotes().Except([own]).ToList().ForEach(File.Delete);
+    }
+
+    private string[] FolderNotes() => Notes($"{deployment.Prefix}.*");
 
     // A name with an extension is a draft that another instance is writing.
     private IEnumerable<string> DeploymentNotes() =>

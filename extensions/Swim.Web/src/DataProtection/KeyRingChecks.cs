@@ -44,11 +44,11 @@ internal sealed class KeyRingChecks(
     public string? FindOtherDeployment(SwimNodeOptions options) =>
         !names.IsChosen
         && !options.Acknowledges(ProductionCheck.LoginName)
-        && Users?.FindOwner() is (var note, IsOwn: false)
+        && Users?.FindOwner() is Owner.Other or Owner.Unclear
             ? $"""
                 {ProductionCheck.LoginName.Id}: Another deployment {SharedNameRisk}
-                Give this deployment its own directory. Or call AddDataProtection().SetApplicationName with a name that only this deployment has, which loses what it has protected so far.
-                If the other deployment no longer exists, or has become this one, delete {note}.
+                One of the two needs its own directory, or its own name from AddDataProtection().SetApplicationName. That one loses what it has protected so far.
+                If the other deployment is an earlier set-up of this one, or no longer uses these keys, delete {Users.OwnersNote}.
                 """
             : null;
 
@@ -72,8 +72,12 @@ internal sealed class KeyRingChecks(
             underDefaultName.Release();
         }
 
-        if (users.Claim())
+        // A name that the user has chosen says that an unclear owner is this deployment.
+        var owner = users.FindOwner();
+
+        if (owner is Owner.Same or Owner.None || (owner == Owner.Unclear && names.IsChosen))
         {
+            users.Claim();
             store.Synced = FollowKeys;
         }
 

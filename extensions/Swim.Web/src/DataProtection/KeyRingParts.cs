@@ -88,6 +88,11 @@ internal sealed class KeyRingParts
             Open(folder.DirectoryOf(_deployment.Value));
         }
 
+        if (Store.DirectoryName is null)
+        {
+            KeyRingLog.NoDirectory(_logger);
+        }
+
         var provided = _services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting];
         new DefaultKeys(Store, Names.IsChosen ? null : Names.ContentRoot, encryptor, _logger).Import(
             string.IsNullOrEmpty(provided) ? folder.FullName : provided,
