@@ -235,5 +235,8 @@ public sealed class SwimOptions
     /// <summary>The names and values in the configuration that cannot be read. They prevent startup, unless their names are ignored.</summary>
     internal List<(string Name, string Message)> Mistakes { get; } = [];
 
+    /// <summary>The entries that each list has from the configuration.</summary>
+    internal Dictionary<IList<string>, List<string>> ConfiguredEntries { get; } = [];
+
     internal bool Ignores(string name) => IgnoredSettings.Contains(name, StringComparer.OrdinalIgnoreCase);
 }

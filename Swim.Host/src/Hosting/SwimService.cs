@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -123,7 +122,9 @@ internal sealed partial class SwimService(
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         Isolation?.ThrowIfCrashed();
-        CheckSetUp();
+        var settings = services.GetMemberSettings(name);
+        StartupChecks.Run(services, name, settings, Context.Checks);
+        Settings = settings.Options;
         HostStart.Begin();
         AttachExtensions();
         return Task.CompletedTask;
@@ -151,23 +152,6 @@ internal sealed partial class SwimService(
         }
 
         await AwaitJoinAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Fails the host's start before its other services start, if the member must not run.</summary>
-    private void CheckSetUp()
-    {
-        var settings = services.GetMemberSettings(name);
-        StartupChecks.Run(services, name, settings, Context.Checks.IsDevelopment);
-        Settings = settings.Options;
-
-        foreach (
-            var stray in SettingsSource
-                .Of(services, name)
-                .FindStrays(services.GetService<IConfiguration>(), Settings)
-        )
-        {
-            Context.Checks.AddDoubtfulSetting(stray);
-        }
     }
 
     private async Task StartMemberAsync(CancellationToken cancellationToken)

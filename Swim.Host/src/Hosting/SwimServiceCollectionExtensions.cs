@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -102,6 +103,12 @@ public static class SwimServiceCollectionExtensions
         )
         {
             return new SwimBuilder(services, name);
+        }
+
+        // The build starts an application under this name to write its OpenAPI document. That run has no secrets, and must join no cluster.
+        if (Assembly.GetEntryAssembly()?.GetName().Name == "GetDocument.Insider")
+        {
+            services.IsolateSwim();
         }
 
         // Before all else that sets the options, so that code has the last word.

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Swim.Host;
 
@@ -8,7 +9,7 @@ namespace Swim.Host;
 /// direction override reverses the text after it. The tool's <c>Printable.text</c> calls this, and <c>printable</c> in the dashboard's
 /// <c>words.js</c> follows the same rule.
 /// </summary>
-internal static class PrintableText
+internal static partial class PrintableText
 {
     private const int MaxQuotedLength = 60;
 
@@ -41,6 +42,12 @@ internal static class PrintableText
         var length = char.IsLowSurrogate(text[MaxQuotedLength]) ? MaxQuotedLength - 1 : MaxQuotedLength;
         return $"'{Of(text[..length])}...'";
     }
+
+    /// <summary>Returns the text with each encryption key replaced, also one in quotes that has lost its padding.</summary>
+    public static string WithoutKeys(string text) => KeyText().Replace(text, "(a key)");
+
+    [GeneratedRegex("[A-Za-z0-9+/]{43}=|(?<=')[A-Za-z0-9+/]{43}(?=')")]
+    private static partial Regex KeyText();
 
     // The two joiners stay, because Persian, the Indic scripts and emoji are spelled with them.
     private static bool IsHidden(char character) =>

@@ -47,6 +47,12 @@ public sealed record SeedAddress
         ArgumentNullException.ThrowIfNull(text);
         text = text.Trim();
 
+        // The other messages quote the text, and a file of keys is easily named as a file of seeds.
+        if (PrintableText.WithoutKeys(text) != text)
+        {
+            throw new FormatException("A seed must be HOST:PORT, but this one is an encryption key.");
+        }
+
         if (IsServiceName(text))
         {
             return ParseService(text);

@@ -39,6 +39,7 @@ public sealed class SettingMistakeTests : IDisposable
     [InlineData("Keys:0:Value=" + KeyText, "Swim:Keys:0 is a list or a section")]
     [InlineData("Tags=\u001B[2J", @"has '\u001B[2J'")]
     [InlineData("Bind=\u001B[2J", @"but is '\u001B[2J'")]
+    [InlineData("Seeds=" + KeyText, "this one is an encryption key")]
     [InlineData("Bind=", "Bind must be ADDRESS:PORT")]
     [InlineData("Bind=010.0.0.5", "but is '010.0.0.5'")]
     [InlineData("Advertise=eth1", "needs 0.0.0.0:7946 as Bind, and")]
@@ -93,6 +94,30 @@ public sealed class SettingMistakeTests : IDisposable
                 .Select(line => line.Split(' ')[1])
                 .Order(StringComparer.Ordinal)
         );
+    }
+
+    [Theory]
+    [InlineData("Keys")]
+    [InlineData("bleu:Keys:0")]
+    public async Task A_setting_that_no_member_reads_prevents_startup(string name)
+    {
+        var host = Create("Development", $"{name}={KeyText}");
+        host.Builder.Services.AddSwim().Bind(host.Builder.Configuration.GetSection("Cluster"));
+
+        Assert.Contains(
+            $"No member reads Swim:{name}. Did you mean Cluster__Keys?",
+            await host.RefusalAsync()
+        );
+    }
+
+    [Fact]
+    public async Task A_key_without_its_padding_and_a_setting_that_is_set_twice_get_one_problem_each()
+    {
+        var refusal = await Create("Production", $"Tags={KeyText[..^1]}|Seeds=a|Seeds:0=b|Keys={KeyText}")
+            .RefusalAsync();
+
+        Assert.DoesNotContain(KeyText[..^1], refusal);
+        Assert.DoesNotContain("has no Seeds", refusal);
     }
 
     [Fact]

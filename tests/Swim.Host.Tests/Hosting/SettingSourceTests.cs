@@ -33,7 +33,8 @@ public sealed class SettingSourceTests
     [Theory]
     [InlineData("Keys:0=development", "Keys=", "", null)]
     [InlineData("Keys=development", "KeysFile=production", "", "production")]
-    [InlineData("KeysFile=development", "Keys=production", "production", null)]
+    [InlineData("KeysFile=development", "KeysFile=|Keys=production", "production", null)]
+    [InlineData("KeysFile=production", "Keys=", "", "production")]
     [InlineData("KeysFile=development", "KEYS_FILE=production", "", "production")]
     [InlineData("KEYS_FILE=development", "KeysFile=production", "", "production")]
     public void The_keys_are_those_of_the_last_source(string earlier, string later, string keys, string? file)
@@ -84,6 +85,24 @@ public sealed class SettingSourceTests
         }
 
         Assert.Equal(["c"], OptionsOf(host).Seeds);
+    }
+
+    [Fact]
+    public async Task Keys_do_not_silently_replace_the_file_of_an_earlier_source() =>
+        Assert.Contains(
+            "KeysFile and Keys are both set",
+            await Create("Development", "KeysFile=keys", $"Keys={KeyText}").RefusalAsync()
+        );
+
+    [Fact]
+    public void A_later_section_replaces_the_entries_of_an_earlier_one_and_keeps_those_of_code()
+    {
+        using var host = new TestHost();
+        host.Builder.Services.AddSwim(options => options.Seeds.Add("code"))
+            .Bind(TestHost.Configuration(("Seeds", "a,b")))
+            .Bind(TestHost.Configuration(("Seeds", "c")));
+
+        Assert.Equal(["code", "c"], OptionsOf(host).Seeds);
     }
 
     private static SwimOptions Read(params string[] sources)

@@ -18,11 +18,8 @@ internal sealed class MemberSettings : IDisposable
     public MemberSettings(SwimOptions options, ISwimKeyProvider? registeredKeys, bool hasRegisteredSeeds)
     {
         Options = options;
-
-        foreach (var mistake in options.Mistakes.Where(mistake => !options.Ignores(mistake.Name)))
-        {
-            Problems.Add(PrintableText.Of(mistake.Message));
-        }
+        var mistakes = options.Mistakes.FindAll(mistake => !options.Ignores(mistake.Name));
+        mistakes.ForEach(mistake => Problems.Add(PrintableText.Of(mistake.Message)));
 
         var parsed = options.ToNodeOptions(Problems);
         var node = options.ConfigureNode?.Invoke(parsed) ?? parsed;
@@ -30,8 +27,7 @@ internal sealed class MemberSettings : IDisposable
         // All further checks assume that the callback has left no part null.
         node = Problems.Check(node.RequireParts) ? node : parsed;
         _keysFile = options.KeysFile is null ? null : Problems.Try(() => OpenKeysFile(options.KeysFile));
-        var keys = _keysFile is null ? node.Keys : Problems.Try(_keysFile.GetKeys);
-        KeyIds = [.. keys?.Select(key => key.Id) ?? []];
+        Problems.Check(() => _keysFile?.GetKeys());
         Node = node with
         {
             KeyProvider = HasOneSourceOfKeys(node, registeredKeys)
@@ -43,8 +39,11 @@ internal sealed class MemberSettings : IDisposable
             IsInsider = options.PrivatePages ? options.IsInstance : null,
         };
 
-        var hasInvalidKeys = options.Keys.Count > 0 && parsed.Keys.Count == 0;
-        var hasInvalidSeeds = options.Seeds.SelectMany(AddressText.Entries).Any() && parsed.Seeds.Count == 0;
+        var unread = mistakes.ConvertAll(mistake => SettingsBinder.NameOf(mistake.Name));
+        var hasInvalidKeys = unread.Contains("Keys") || (options.Keys.Count > 0 && parsed.Keys.Count == 0);
+        var hasInvalidSeeds =
+            unread.Contains("Seeds")
+            || (options.Seeds.SelectMany(AddressText.Entries).Any() && parsed.Seeds.Count == 0);
         HasKeys =
             node.HasKeys || options.KeysFile is not null || registeredKeys is not null || hasInvalidKeys;
         HasSeeds =
@@ -64,9 +63,6 @@ internal sealed class MemberSettings : IDisposable
     /// <summary>The options of the node, without what the container adds when the member starts. They are valid if there are no problems.</summary>
     public SwimNodeOptions Node { get; }
 
-    /// <summary>The ids of the keys that the member starts with; empty if it has none, or only a provider knows them.</summary>
-    public IReadOnlyList<string> KeyIds { get; }
-
     /// <summary>Whether keys are set, even if they are among the problems.</summary>
     public bool HasKeys { get; }
 
@@ -74,6 +70,21 @@ internal sealed class MemberSettings : IDisposable
     public bool HasSeeds { get; }
 
     public StartupProblems Problems { get; } = new();
+
+    /// <summary>The ids of the keys that the member starts with; empty if it has none, or its provider cannot tell yet.</summary>
+    public IReadOnlyList<string> ReadKeyIds()
+    {
+        try
+        {
+            return [.. (Node.KeyProvider?.GetKeys() ?? Node.Keys).Select(key => key.Id)];
+        }
+#pragma warning disable CA1031 // A provider may need a service that has not started yet. The member reports a failure that lasts.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return [];
+        }
+    }
 
     public void Dispose() => _keysFile?.Dispose();
 
@@ -100,7 +111,9 @@ internal sealed class MemberSettings : IDisposable
 
         if (sources.Where(source => source.IsSet).ToList() is [var one, var other, ..])
         {
-            Problems.Add($"{one.Name} and {other.Name} are both set. Set one of them.");
+            Problems.Add(
+                $"{one.Name} and {other.Name} are both set. Set one of them. An empty value clears that of an earlier source."
+            );
             return false;
         }
 

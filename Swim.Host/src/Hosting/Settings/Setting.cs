@@ -15,6 +15,8 @@ internal sealed class Setting(List<ConfiguredValue> values)
     /// <summary>The name as the last source spells it.</summary>
     public string Key => _latest[0].Setting.Key;
 
+    public bool IsEmpty => _latest.TrueForAll(value => string.IsNullOrWhiteSpace(value.Value));
+
     private string Path => _latest[0].Setting.Path;
 
     public static string[] AtCommas(string text) =>
@@ -75,13 +77,8 @@ internal sealed class Setting(List<ConfiguredValue> values)
             : throw Wrong($"one of {string.Join(", ", names)}{nearest}");
     }
 
-    /// <summary>Replaces the entries of a list with those of a text or an array.</summary>
-    public void Replace(IList<string> list, Func<string, string[]> split)
-    {
-        var entries = EntriesOf(_latest, split);
-        list.Clear();
-        entries.ForEach(list.Add);
-    }
+    /// <summary>The entries of a text or an array.</summary>
+    public List<string> Entries(Func<string, string[]> split) => EntriesOf(_latest, split);
 
     /// <summary>
     /// Adds the tags of a section, and those of the last list of <c>KEY=VALUE</c>. Each tag of a section is a setting of its own, so a later

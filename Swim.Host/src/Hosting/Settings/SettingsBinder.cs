@@ -14,15 +14,17 @@ internal static class SettingsBinder
         ["Bind"] = (from, to) => to.Bind = from.Raw() ?? to.Bind,
         ["Advertise"] = (from, to) => to.Advertise = from.Text(),
         ["ClusterName"] = (from, to) => to.ClusterName = from.Name() ?? to.ClusterName,
-        ["AcceptedClusterNames"] = (from, to) => from.Replace(to.AcceptedClusterNames, Setting.AtCommas),
-        ["AllowedNetworks"] = (from, to) => from.Replace(to.AllowedNetworks, AddressText.Entries),
-        ["Keys"] = (from, to) => from.Replace(to.Keys, AddressText.Entries),
+        ["AcceptedClusterNames"] = (from, to) =>
+            Replace(to, to.AcceptedClusterNames, from.Entries(Setting.AtCommas)),
+        ["AllowedNetworks"] = (from, to) =>
+            Replace(to, to.AllowedNetworks, from.Entries(AddressText.Entries)),
+        ["Keys"] = (from, to) => Replace(to, to.Keys, from.Entries(AddressText.Entries)),
         ["KeysFile"] = (from, to) => to.KeysFile = from.Raw()?.Trim(),
         ["Encryption"] = ReadEncryption,
         ["Signing"] = (from, to) => to.Signing = from.Choice<SwimSigning>() ?? to.Signing,
         ["Name"] = (from, to) => to.Name = from.Text() is null ? null : from.Name(),
         ["Tags"] = (from, to) => from.AddTo(to.Tags),
-        ["Seeds"] = (from, to) => from.Replace(to.Seeds, AddressText.Entries),
+        ["Seeds"] = (from, to) => Replace(to, to.Seeds, from.Entries(AddressText.Entries)),
         ["SeedsFile"] = (from, to) => to.SeedsFile = from.Text()?.Trim(),
         ["MembersFile"] = (from, to) => to.MembersFile = from.Text()?.Trim(),
         ["Preset"] = (from, to) => to.Preset = from.Choice<SwimPreset>() ?? to.Preset,
@@ -42,8 +44,9 @@ internal static class SettingsBinder
         ["Streams"] = (from, to) => to.Streams = from.Switch() ?? to.Streams,
         ["RecordingPath"] = (from, to) => to.RecordingPath = from.Text()?.Trim(),
         ["RecordingMaxBytes"] = (from, to) => to.RecordingMaxBytes = from.Number<long>(),
-        ["AcknowledgedChecks"] = (from, to) => from.Replace(to.AcknowledgedChecks, Setting.AtCommas),
-        ["IgnoredSettings"] = (from, to) => from.Replace(to.IgnoredSettings, Setting.AtCommas),
+        ["AcknowledgedChecks"] = (from, to) =>
+            Replace(to, to.AcknowledgedChecks, from.Entries(Setting.AtCommas)),
+        ["IgnoredSettings"] = (from, to) => Replace(to, to.IgnoredSettings, from.Entries(Setting.AtCommas)),
     };
 
     /// <summary>The names of all settings. ConfigurationSchema.json and docs/settings.md have the same.</summary>
@@ -66,14 +69,17 @@ internal static class SettingsBinder
             layers
         );
 
-        // Both settings give the keys, so the later source replaces the other setting too.
         if (settings.TryGetValue("Keys", out var keys) && settings.TryGetValue("KeysFile", out var file))
         {
-            settings.Remove(
-                keys.IsBefore(file) ? "Keys"
-                : file.IsBefore(keys) ? "KeysFile"
-                : ""
-            );
+            // A later file replaces the keys. Later keys need an empty KeysFile, because the file may have keys from a rotation that they lack.
+            if (keys.IsBefore(file))
+            {
+                settings.Remove("Keys");
+            }
+            else if (file.IsEmpty && !keys.IsEmpty)
+            {
+                settings.Remove("KeysFile");
+            }
         }
 
         Read(settings, options);
@@ -115,6 +121,14 @@ internal static class SettingsBinder
                 options.Mistakes.Add((setting.Key, exception.Message));
             }
         }
+    }
+
+    /// <summary>Replaces those entries of a list that came from an earlier section. The entries that code has added stay.</summary>
+    private static void Replace(SwimOptions options, IList<string> list, List<string> entries)
+    {
+        options.ConfiguredEntries.GetValueOrDefault(list)?.ForEach(entry => list.Remove(entry));
+        options.ConfiguredEntries[list] = entries;
+        entries.ForEach(list.Add);
     }
 
     /// <summary>The message leaves out the value, which may be a secret.</summary>

@@ -21,8 +21,7 @@ internal sealed record SettingsSource(string Member, string Path, bool IsChosen)
     public static SettingsSource Of(IServiceProvider services, string member) =>
         services.GetServices<SettingsSource>().Last(source => source.Member == member);
 
-    public bool IsWithin(IConfigurationSection section) =>
-        $"{Path}:".StartsWith($"{section.Path}:", StringComparison.OrdinalIgnoreCase);
+    public bool IsWithin(IConfigurationSection section) => IsBelow($"{Path}:", section.Path);
 
     /// <summary>The name of the environment variable that sets a setting.</summary>
     public string VariableOf(string setting) => $"{Path}:{setting}".Replace(":", "__");
@@ -30,30 +29,42 @@ internal sealed record SettingsSource(string Member, string Path, bool IsChosen)
     /// <summary>Reads it, unless the program chose a section for this member, or this section for another.</summary>
     public void ReadUnlessChosen(IServiceProvider services, SwimOptions options)
     {
-        if (
-            !services.GetServices<SettingsSource>().Any(IsReplacedBy)
-            && services.GetService<IConfiguration>() is { } configuration
-        )
+        if (IsRead(services) && services.GetService<IConfiguration>() is { } configuration)
         {
             SettingsBinder.Read(configuration.GetSection(Path), options, services);
         }
     }
 
     /// <summary>
-    /// Warns of names outside the section that spell one of its settings with another separator, such as <c>Swim_Keys</c>. They do not prevent
-    /// startup, because they may be variables of a script or of the program.
+    /// Finds the values that spell <c>Swim</c> and a setting, and that no member reads. Those below the section <c>Swim</c> are mistakes. Those with
+    /// another separator, such as <c>Swim_Keys</c>, may be variables of a script or of the program.
     /// </summary>
-    public IEnumerable<string> FindStrays(IConfiguration? configuration, SwimOptions options)
+    public IEnumerable<(string Text, bool IsMistake)> FindStrays(
+        IServiceProvider services,
+        SwimOptions options
+    )
     {
-        var prefix = Spelling.Plain(Path.Replace(":", ""));
+        var read = services.GetServices<SettingsSource>().Where(source => source.IsRead(services)).ToList();
 
-        return from stray in configuration?.GetChildren() ?? []
-            let spelled = Spelling.Plain(stray.Key.Replace(".", "")).TrimEnd([.. "0123456789"])
-            where spelled.StartsWith(prefix, StringComparison.Ordinal) && !options.Ignores(stray.Key)
-            let name = SettingsBinder.NameOf(spelled[prefix.Length..])
-            where name is not null && !string.IsNullOrEmpty(stray.Value)
-            select $"No member reads {stray.Key}. Did you mean {VariableOf(name)}? If your own code reads it, list it in IgnoredSettings.";
+        return from entry in services.GetService<IConfiguration>()?.AsEnumerable() ?? []
+            let parts = entry.Key.TrimEnd([.. "0123456789:._"]).Split([':', '.', '_', '-'], 2)
+            where parts is [var first, _] && Spelling.AreSame(first, SwimOptions.SectionName)
+            let names = parts[1].Split(':')
+            let name = SettingsBinder.NameOf(names[^1])
+            where name is not null && !string.IsNullOrEmpty(entry.Value)
+            where !read.Exists(source => IsBelow(entry.Key, source.Path))
+            where !options.Ignores(entry.Key) && !options.Ignores(names[0])
+            select (
+                $"No member reads {entry.Key}. Did you mean {VariableOf(name)}? If your own code reads it, list it in IgnoredSettings.",
+                IsBelow(entry.Key, SwimOptions.SectionName)
+            );
     }
+
+    private static bool IsBelow(string path, string section) =>
+        path.StartsWith($"{section}:", StringComparison.OrdinalIgnoreCase);
+
+    private bool IsRead(IServiceProvider services) =>
+        IsChosen || !services.GetServices<SettingsSource>().Any(IsReplacedBy);
 
     private bool IsReplacedBy(SettingsSource other) =>
         other.IsChosen

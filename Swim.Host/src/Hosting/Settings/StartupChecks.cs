@@ -14,9 +14,10 @@ internal static class StartupChecks
         IServiceProvider services,
         string member,
         MemberSettings settings,
-        bool isDevelopment
+        CheckBoard board
     )
     {
+        var isDevelopment = board.IsDevelopment;
         var (node, problems) = (settings.Node, settings.Problems);
         var source = SettingsSource.Of(services, member);
         var lacksSeeds = !isDevelopment && !settings.HasSeeds && !MayLackSeeds(node);
@@ -24,6 +25,12 @@ internal static class StartupChecks
             (!isDevelopment || node.IsReachable)
             && !settings.HasKeys
             && !node.Acknowledges(ProductionCheck.NoKey);
+
+        foreach (var (text, isMistake) in source.FindStrays(services, settings.Options))
+        {
+            Action<string> report = isMistake ? problems.Add : board.AddDoubtfulSetting;
+            report(text);
+        }
 
         // Seeds let a member choose among the addresses of its machine, so missing seeds are one problem and not two.
         problems.Check(() =>

@@ -1,16 +1,14 @@
-using System.Text.RegularExpressions;
-
 namespace Swim.Host;
 
 /// <summary>Collects what prevents a service's member from starting, so that one exception can list all of it.</summary>
-internal sealed partial class StartupProblems
+internal sealed class StartupProblems
 {
     private readonly List<string> _texts = [];
 
     public bool IsEmpty => _texts.Count == 0;
 
     /// <summary>Adds a problem. A key in its text is replaced, because a key in the wrong setting must not reach the log.</summary>
-    public void Add(string text) => _texts.Add(KeyText().Replace(text, "(a key)"));
+    public void Add(string text) => _texts.Add(PrintableText.WithoutKeys(text));
 
     /// <summary>Runs a check, and adds its failure. Returns whether it has passed.</summary>
     public bool Check(Action check)
@@ -54,7 +52,4 @@ internal sealed partial class StartupProblems
     public override string ToString() =>
         string.Concat(_texts.Distinct().Select(text => $"\n\n- {text.ReplaceLineEndings("\n  ")}"))
             .ReplaceLineEndings();
-
-    [GeneratedRegex("[A-Za-z0-9+/]{43}=")]
-    private static partial Regex KeyText();
 }
