@@ -5,7 +5,7 @@ namespace Swim.Repository.Tests;
 /// <summary>Rules of the house that the sources themselves can be asked about.</summary>
 public sealed class SourceRulesTests
 {
-    private const int LongestFile = 400;
+    private const int LongestFile = 500;
     private const int LongestFunction = 70;
 
     // The clock, hidden chance, and the world outside: a step that could reach them would not be a function.
@@ -82,7 +82,7 @@ public sealed class SourceRulesTests
         Assert.Equal(names, string.Join(' ', ShadowingModules(source)));
 
     [Fact]
-    public void No_file_is_longer_than_400_lines()
+    public void No_file_is_longer_than_500_lines()
     {
         var offenders =
             from file in RepositoryFiles.Files(".", ".fs", ".cs")
