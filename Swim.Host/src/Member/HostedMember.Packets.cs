@@ -183,7 +183,7 @@ internal sealed partial class HostedMember : IGuardedMember
         new PathPacket(this, newcomer) { Purpose = StreamPurpose.Announce }.Send();
 
     void IGuardedMember.NoteHello(NodeIdentity sender, StreamConnection? connection) =>
-        Referrals.OnHello(sender, ChannelOf(connection));
+        Referrals.OnHello(sender);
 
     void IGuardedMember.CountCopy() => Telemetry.Refused(SwimError.Replayed);
 

@@ -47,10 +47,7 @@ internal sealed record Life
     /// </summary>
     public bool HasJoined { get; private init; }
 
-    /// <summary>
-    /// Whether the member leaves because its application stops, and that application may still write (R17.8). This begins before the stage
-    /// <see cref="LifeStage.Left"/> if a member of an earlier release delays the leave.
-    /// </summary>
+    /// <summary>Whether the member leaves because its application stops, and that application may still write (R17.8).</summary>
     public bool IsStopping { get; private init; }
 
     /// <summary>

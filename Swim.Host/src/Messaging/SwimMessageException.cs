@@ -8,7 +8,7 @@ public enum MessageError
 
     /// <summary>
     /// The target member has no handler or subscription for the message's name, for example because it runs
-    /// an older release.
+    /// an older version of the application.
     /// </summary>
     NoReceiver,
 

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Runs the steps of a member's stop, leave and rejoin in order. A node, a service and the virtual cluster all use this class, and <see cref="StopTimes"/> has
+/// Runs the steps of a member's stop and leave in order. A node, a service and the virtual cluster all use this class, and <see cref="StopTimes"/> has
 /// the timeout of each wait. A host stops in three parts:
 /// <list type="number">
 /// <item><see cref="BeginAsync"/>, before its other services stop: the extensions finish, and the member leaves.</item>
@@ -49,7 +49,7 @@ internal sealed class MemberStop(
 
         if (!limit.IsCancellationRequested)
         {
-            await LeaveAsync(limit).ConfigureAwait(false);
+            await TryLeaveAsync(limit).ConfigureAwait(false);
         }
     }
 
@@ -82,9 +82,9 @@ internal sealed class MemberStop(
         var steps = Handover.Steps;
         var leaves = member.Options.LeaveOnDispose;
 
-        if (leaves && !Member.Snapshot.HasLeft)
+        if (leaves && !Member.Snapshot.HasLeft && !await TryLeaveAsync(limit.Token).ConfigureAwait(false))
         {
-            await LeaveInDisposalAsync(steps, limit, shutdown).ConfigureAwait(false);
+            Log.LeaveTimedOut(Member.Logger, Times.LeaveTimeout);
         }
 
         // A node that does not leave is meant to look like a crash, so it says no farewell on its channels either.
@@ -101,7 +101,7 @@ internal sealed class MemberStop(
         if (isOrderly)
         {
             member.Post(Member.Life.EndStop);
-            await AwaitRoundAsync(Handover.WhenDone, steps, limit.Token, shutdown).ConfigureAwait(false);
+            await AwaitRoundAsync(steps, limit.Token, shutdown).ConfigureAwait(false);
         }
 
         if (Handover.Steps != steps)
@@ -143,42 +143,7 @@ internal sealed class MemberStop(
     {
         using var limit = new CancellationTokenSource(Times.Disposal, scheduler.Clock);
         using var first = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-
-        if (
-            !await AwaitRoundAsync(Handover.WhenDone, Handover.Steps, first.Token, cancellationToken)
-                .ConfigureAwait(false)
-        )
-        {
-            await TryAnnounceAsync(Handover.AnnounceNow, CancellationToken.None).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
-    /// R6.3: rejoins the cluster. The loop calls it. Calls take effect in their order, so a leave that a handover still delays is announced first. That
-    /// handover ends, because the member keeps its items.
-    /// </summary>
-    public void Rejoin()
-    {
-        Handover.AnnounceNow();
-        Member.Rejoin();
-    }
-
-    /// <param name="steps">The count of the handover's steps at the beginning of the disposal.</param>
-    private async Task LeaveInDisposalAsync(int steps, StopDeadline limit, CancellationToken shutdown)
-    {
-        var hasLoopAnswered = await LeaveAsync(limit.Token).ConfigureAwait(false);
-
-        if (!hasLoopAnswered)
-        {
-            Log.LeaveTimedOut(Member.Logger, Times.LeaveTimeout);
-        }
-        else if (!Member.Snapshot.HasLeft)
-        {
-            // A member of an earlier release is still receiving the data, and would refuse the data after the leave.
-            await AwaitRoundAsync(Handover.WhenLeft, steps, limit.Token, shutdown).ConfigureAwait(false);
-            limit.Ensure(Times.Disposal);
-            await TryAnnounceAsync(Handover.AnnounceNow, limit.Token).ConfigureAwait(false);
-        }
+        await AwaitRoundAsync(Handover.Steps, first.Token, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task EndExtensionsAsync(CancellationToken limit)
@@ -193,10 +158,8 @@ internal sealed class MemberStop(
         context.Stop();
     }
 
-    /// <summary>
-    /// Begins the leave, and returns false if the loop does not answer. On return, a transfer to a member of an earlier release may still delay the leave.
-    /// </summary>
-    private async Task<bool> LeaveAsync(CancellationToken limit)
+    /// <summary>Has the loop announce the leave and begin the handover, and returns false if the loop does not answer in time.</summary>
+    private async Task<bool> TryLeaveAsync(CancellationToken limit)
     {
         if (!Member.Life.Now.HasJoined && context.Messenger.Used.IsCompleted)
         {
@@ -204,9 +167,13 @@ internal sealed class MemberStop(
             await TryWaitAsync(LeaveUnlessJoining, timeout, limit).ConfigureAwait(false);
         }
 
-        member.Post(() => Handover.Begin(isStopping: true));
-        return await TryWaitAsync(Handover.WhenLeft, Times.RoundBeforeLeave, limit).ConfigureAwait(false)
-            || await TryAnnounceAsync(Handover.AnnounceUnlessNeeded, limit).ConfigureAwait(false);
+        return await TryWaitAsync(LeaveNow, Times.Announcement, limit).ConfigureAwait(false);
+    }
+
+    private void LeaveNow(Action done)
+    {
+        Handover.Begin(isStopping: true);
+        done();
     }
 
     /// <summary>
@@ -224,19 +191,14 @@ internal sealed class MemberStop(
     }
 
     /// <summary>
-    /// Waits until <paramref name="when"/> calls back, and returns whether it did. A round ends by itself once it makes no progress, so the wait continues
+    /// Waits until no round is in progress. A round ends by itself once it makes no progress, so the wait continues
     /// after <paramref name="usual"/> is cancelled, but only while the loop runs steps of a round, because a user's handler may hang in the loop. Two intervals
     /// without a step end the wait, because a pause of the whole process can hide the steps of one interval.
     /// </summary>
     /// <param name="steps">The count of the handover's steps when the timeout of <paramref name="usual"/> began.</param>
-    private async Task<bool> AwaitRoundAsync(
-        Action<Action> when,
-        int steps,
-        CancellationToken usual,
-        CancellationToken shutdown
-    )
+    private async Task AwaitRoundAsync(int steps, CancellationToken usual, CancellationToken shutdown)
     {
-        var reached = WatchAsync(when);
+        var reached = WatchAsync(Handover.WhenDone);
         await reached.WaitAsync(usual).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // A loop that has not even begun a round gets no second wait.
@@ -256,21 +218,7 @@ internal sealed class MemberStop(
                 .WaitAsync(Times.Stall, scheduler.Clock, shutdown)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        return reached.IsCompleted;
     }
-
-    /// <summary>Has the loop announce the leave, and returns false if the loop does not do that in time.</summary>
-    private Task<bool> TryAnnounceAsync(Action announce, CancellationToken limit) =>
-        TryWaitAsync(
-            done =>
-            {
-                announce();
-                done();
-            },
-            Times.Announcement,
-            limit
-        );
 
     private async Task<bool> TryWaitAsync(Action<Action> when, TimeSpan time, CancellationToken limit)
     {

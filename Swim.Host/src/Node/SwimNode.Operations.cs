@@ -171,7 +171,7 @@ public sealed partial class SwimNode
 
     private void Rejoin()
     {
-        Stop.Rejoin();
+        Member.Rejoin();
         _rejoined = WaitForLifeAsync(life => life.HasState);
     }
 }

@@ -52,8 +52,7 @@ public sealed partial class SwimNode
     /// </summary>
     /// <remarks>
     /// The key's space is reclaimed after an hour, or within minutes while more than half of the capacity for
-    /// keys is in use. A member that was cut off for more than ten minutes may restore the key. Members of
-    /// the first release see an empty value, and no space is reclaimed while one of them runs.
+    /// keys is in use. A member that was cut off for more than ten minutes may restore the key.
     /// </remarks>
     /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
     /// <param name="cancellationToken">

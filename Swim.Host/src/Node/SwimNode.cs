@@ -290,9 +290,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         var options = Member.Options;
         options.KeyProvider?.KeysChanged -= OnKeysChanged;
         options.SeedProviders.ToList().ForEach(provider => provider.SeedsChanged -= OnSeedsChanged);
-
-        // Without LeaveOnDispose, a leave that the application has begun may still wait for its handover.
-        _loop.StopAfter(_parts.Handovers.Leaving.AnnounceNow);
+        _loop.Stop();
 
         // A handler of the user, or a disk, may hang.
         await Completion.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -9,13 +9,8 @@ internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
     /// <summary>The time for an extension to finish its work, unless the extension has its own timeout.</summary>
     public TimeSpan Extension => LeaveTimeout;
 
-    /// <summary>
-    /// The time for the handover to members of earlier releases, which delays the leave. Only a transfer that makes progress may take longer.
-    /// </summary>
-    public TimeSpan RoundBeforeLeave => LeaveTimeout / 2;
-
-    /// <summary>The time for a busy loop to announce the leave, once the loop has been told to hurry.</summary>
-    public TimeSpan Announcement => LeaveTimeout / 2;
+    /// <summary>The time for a busy loop to announce the leave.</summary>
+    public TimeSpan Announcement => LeaveTimeout;
 
     /// <summary>How long a handover may go without progress. Its total time is limited only by the host's shutdown timeout.</summary>
     public TimeSpan Handover => 0.9 * LeaveTimeout;

@@ -103,13 +103,6 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         Wake();
     }
 
-    /// <summary>Stops the loop after the queued operations and this last one, which is dropped if the queue is full.</summary>
-    public void StopAfter(Action last)
-    {
-        _requests.Writer.TryWrite(last);
-        Stop();
-    }
-
     /// <summary>Runs an operation on the loop and returns its result. Waits while too many operations are queued.</summary>
     /// <exception cref="ObjectDisposedException">The node stops.</exception>
     public async Task<T> InvokeAsync<T>(Func<T> operation, CancellationToken cancellationToken)

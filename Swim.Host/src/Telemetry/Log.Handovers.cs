@@ -15,7 +15,7 @@ internal static partial class Log
     [LoggerMessage(
         65,
         LogLevel.Warning,
-        "This member has left, and no other member has confirmed its data ({Missing}). Whatever no other member has is lost. Check the network and the seeds, or raise LeaveTimeout and the host's ShutdownTimeout. A member of an earlier release takes nothing that was written after the leave"
+        "This member has left, and no other member has confirmed its data ({Missing}). Whatever no other member has is lost. Check the network and the seeds, or raise LeaveTimeout and the host's ShutdownTimeout"
     )]
     public static partial void DataNotHandedOver(ILogger logger, string missing);
 

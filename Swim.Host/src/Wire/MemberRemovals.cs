@@ -10,7 +10,7 @@ internal readonly record struct MemberRemoval(NodeIdentity Identity, ushort Inca
 }
 
 /// <summary>
-/// The removals of members, as they are kept in reserved states (R23.1). Members of earlier releases pass those on like any state.
+/// The removals of members, as they are kept in reserved states (R23.1).
 /// <para>
 /// The address of a member chooses one of 256 keys, and each key holds the latest 32 removals. So the removals take bounded room in
 /// the table of states, and each value fits into a datagram.

@@ -4,8 +4,8 @@ using System.IO.Hashing;
 namespace Swim.Host;
 
 /// <summary>
-/// R16.13: a referral answers a join request that was addressed to another address than the receiver's own. The referral is an Announce, so that a member of
-/// an earlier release joins by it. The core ignores the generation of an Announce's destination, so that field carries a hash of the address that was asked.
+/// R16.13: a referral answers a join request that was addressed to another address than the receiver's own. The referral is an Announce.
+/// The core ignores the generation of an Announce's destination, so that field carries a hash of the address that was asked.
 /// </summary>
 internal static class Referral
 {

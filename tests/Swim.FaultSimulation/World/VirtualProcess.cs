@@ -205,7 +205,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public void Rejoin() =>
         Post(() =>
         {
-            _stop.Rejoin();
+            Member.Rejoin();
             _isAway = false;
         });
 

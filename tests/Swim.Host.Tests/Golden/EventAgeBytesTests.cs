@@ -34,7 +34,7 @@ public sealed class EventAgeBytesTests
     }
 
     [Fact]
-    public void R17_11_an_earlier_release_reads_the_age_as_an_answer_to_no_event()
+    public void R17_11_the_age_has_the_form_of_an_answer_to_no_event()
     {
         var items = Read(Write([Restart], uptime: 1200), host: null);
 

@@ -65,7 +65,7 @@ public sealed class HandoverBytesTests
         Assert.Equal("0900" + "0201", Convert.ToHexString(receipt));
         Assert.Equal([items[1], items[8]], ItemReceipt.Read(receipt, items));
         Assert.Equal(items[1..], ItemReceipt.Read(receipt, items[1..]));
-        Assert.Equal([items[1], items[3]], ItemReceipt.Read(default, items[..4]));
+        Assert.Equal(items[..4], ItemReceipt.Read(default, items[..4]));
     }
 
     [Fact]

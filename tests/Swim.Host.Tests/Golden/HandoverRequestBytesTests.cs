@@ -93,7 +93,7 @@ public sealed class HandoverRequestBytesTests
     [Fact]
     public void Take_with_a_blank_gets_the_piece_of_that_place()
     {
-        var blank = ItemPieces.AskFor(_asker.Member, State.Notice, room: 200, _ => { }).Single();
+        var blank = ItemPieces.AskFor(_asker.Member, State.Notice, room: 200).Single();
 
         var (request, reply) = Exchange(blank);
 

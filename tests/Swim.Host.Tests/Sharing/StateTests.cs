@@ -9,7 +9,7 @@ public sealed class StateTests : NodeTests
     public async Task A_node_removes_keys_and_lets_them_expire()
     {
         var node = Cluster.Start();
-#pragma warning disable xUnit1051 // Programs of the first release may have these calls, and mean no lifetime.
+#pragma warning disable xUnit1051 // These calls pass default as their token, and must not mean a lifetime.
         await node.SetStateAsync("empty", ReadOnlyMemory<byte>.Empty, default);
         await node.SetStateAsync("removed", "text", default);
 #pragma warning restore xUnit1051

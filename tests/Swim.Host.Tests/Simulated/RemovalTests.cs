@@ -58,7 +58,7 @@ public sealed class RemovalTests
         _cluster.Within(60, () => AllHave("lease"));
     }
 
-    /// <summary>A member of an earlier release learns the age of a value in no other way.</summary>
+    /// <summary>A member that gets a value by gossip or by a sync learns the age in no other way.</summary>
     [Fact]
     public void R17_4_each_hour_a_value_says_how_much_of_its_lifetime_is_over()
     {
@@ -156,7 +156,7 @@ public sealed class RemovalTests
     {
         var all = HalfFull();
 
-        // Without features it treats states as one of the first release does.
+        // Without features it passes states on, and answers no query.
         all[2].Do(() => all[2].Member.Start([]));
         Remove(all[1], "0");
         _cluster.Run(5);

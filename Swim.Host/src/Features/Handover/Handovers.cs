@@ -24,7 +24,6 @@ namespace Swim.Host;
 /// <c>Packets</c>: all parts send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed, if need be by a
 /// <see cref="UdpFallback"/>. <see cref="HandoverReceiver"/> receives the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
 /// </item>
-/// <item><c>Legacy</c> serves members of earlier releases, which have no handovers.</item>
 /// </list>
 /// </para>
 /// <para>
@@ -91,7 +90,7 @@ internal sealed class Handovers
         )
         {
             Replied = (Action<HandoverReply>)Joining.OnReply + Leaving.OnReply + news.OnReply,
-            Refused = (Action<NodeIdentity>)Leaving.NoteRefusal + polling.AnswerRefusal,
+            Refused = polling.AnswerRefusal,
             Offered = Joining.NoteOffered,
         };
         Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, polling, pieces];

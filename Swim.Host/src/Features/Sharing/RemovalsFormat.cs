@@ -2,10 +2,7 @@ using System.Text;
 
 namespace Swim.Host;
 
-/// <summary>
-/// The two queries of R17.5, whose payload lists removals by key and version. They are queries because members of the first release
-/// pass those on, tell no subscriber, and do not answer.
-/// </summary>
+/// <summary>The two queries of R17.5, whose payload lists removals by key and version.</summary>
 internal static class RemovalsFormat
 {
     public const string Confirm = SharedItem.ReservedPrefix + "removed";

@@ -12,7 +12,7 @@ internal sealed class StateLifetimes(HostedMember member) : Feature, ILifetimes
     /// </summary>
     public static readonly TimeSpan Longest = TimeSpan.FromDays(30);
 
-    // So often the members say how much of a lifetime is over. Members of earlier releases learn no age in another way.
+    // How often members tell each other how much of a lifetime is over. A member that gets a value by gossip or by a sync learns its age in no other way.
     private static readonly TimeSpan Restating = TimeSpan.FromHours(1);
 
     private readonly StateAgenda _stages = new();

@@ -97,7 +97,7 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
 
         if (_confirmed.Count < member.Snapshot.Members.Count)
         {
-            // It is of the first release, or no stream leads to it. A list that fits into a datagram suits both.
+            // No stream may lead to the silent member, so the next lists fit into a datagram.
             _shortUntil = ++_tries < QuickTries ? _shortUntil : member.Clock.After(ShortLists);
             return _tries <= QuickTries ? TimeSpan.Zero : SlowPeriod;
         }

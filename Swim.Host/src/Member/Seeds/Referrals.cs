@@ -53,21 +53,11 @@ internal sealed class Referrals(HostedMember member) : Feature
         return true;
     }
 
-    /// <summary>
-    /// Asks to join at the address in a seed's Hello. A seed of an earlier release sends no referral, but with keys its Hello names its advertised address
-    /// (R18.2).
-    /// </summary>
-    public void OnHello(NodeIdentity sender, PacketChannel channel)
+    /// <summary>Reports a seed's Hello (R18.2) as a sign that the seed runs, while this member has met nobody.</summary>
+    public void OnHello(NodeIdentity sender)
     {
-        var address = NodeIdentity.Unknown(sender.EndPoint);
-
         if (member.Life.Now.HasMetNobody && Seeds.HasAsked)
         {
-            if (Seeds.EntryOf(address) is null)
-            {
-                AskReached(address, channel);
-            }
-
             member.Notice(new Finding.SeedAnswered(null, sender));
         }
     }

@@ -108,10 +108,7 @@ internal static class ChannelRecords
         return writer.ToArray();
     }
 
-    /// <summary>
-    /// Writes the record that precedes a message with baggage; empty if there is no baggage. It is a Nothing record, whose body earlier releases
-    /// ignore.
-    /// </summary>
+    /// <summary>Writes the Nothing record that carries the baggage of the next message; empty if there is no baggage.</summary>
     public static byte[] Baggage(TraceHeaders trace)
     {
         if (trace.Baggage is "")

@@ -11,7 +11,7 @@ internal static class LimitCodec
     private const byte BatchKind = 1;
     private const byte HandoverKind = 2;
 
-    // The flags of an acquire request. The first release reads any flag as WillRepeat, which only makes that release keep a place for the instance.
+    // The flags of an acquire request.
     private const byte WillRepeat = 1;
     private const byte RefillsEvenly = 2;
     private const byte KeepsOrder = 4;

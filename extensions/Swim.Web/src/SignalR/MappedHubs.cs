@@ -7,7 +7,7 @@ namespace Swim.Web.SignalR;
 
 /// <summary>
 /// Warns of a hub that this instance uses and no instance maps, as when a worker has its own copy of the hub's class. Instances tell each
-/// other their hubs as routes, which earlier releases keep and ignore.
+/// other their hubs as routes.
 /// </summary>
 internal sealed class MappedHubs(IExtensionEffects effects, HubExtension backplane) : Extension(effects)
 {

@@ -14,8 +14,8 @@ public sealed class FailedStreamTests : PathTest
         all[0].SetState("long", new byte[2000]);
         Cluster.Run(5);
 
-        // Like members of an earlier release, they send no pieces, so the value needs a stream.
-        Array.ForEach(all, one => one.Member.Instance.Tap = null);
+        // The pieces of the value do not pass, so it needs a stream.
+        Cluster.MaxPacketBytes = 600;
         var next = Cluster.Start(null, all);
         (next.RejectsTcp, Cluster.Network.HasStreams) = (isRefused, isRefused);
         Cluster.Run(6);

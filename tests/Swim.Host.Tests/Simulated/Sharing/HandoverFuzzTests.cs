@@ -46,7 +46,7 @@ public sealed class HandoverFuzzTests
         SharedItem<NodeIdentity> value = new(SharedItemKind.State, "key", owner, 1, 3000, new byte[3000]);
         member.Do(() => member.Member.Instance.Adopt(value, member.Member.Runtime));
         SharedItem<NodeIdentity> notice = new(SharedItemKind.State, "key", member.Identity, 1, 5000, default);
-        var valid = ItemPieces.AskFor(stranger.Member, notice, room: 300, _ => { }).ToArray();
+        var valid = ItemPieces.AskFor(stranger.Member, notice, room: 300).ToArray();
         List<int> lengths = [];
         var pieces = 0;
         cluster.Tap = (_, _, datagram) => lengths.Add(datagram.Length);

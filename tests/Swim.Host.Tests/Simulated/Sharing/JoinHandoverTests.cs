@@ -109,11 +109,11 @@ public sealed class JoinHandoverTests
     }
 
     [Fact]
-    public void R17_7_a_member_gives_a_long_value_of_an_earlier_release_up_after_AloneAfter_and_names_it()
+    public void R17_7_a_member_gives_a_long_value_that_no_path_carries_up_after_AloneAfter_and_names_it()
     {
         var first = _cluster.Start();
         first.SetState("key", new byte[2000]);
-        first.Member.Instance.Tap = null;
+        _cluster.MaxPacketBytes = 600;
         first.RejectsTcp = true;
         var second = _cluster.Start(Defaults with { AloneAfter = TimeSpan.FromSeconds(10) }, first);
 

@@ -65,22 +65,6 @@ public sealed class SlowJoinTests
     }
 
     [Theory]
-    [InlineData(6)]
-    [InlineData(25)]
-    public void R17_7_beside_an_earlier_release_a_sidecar_that_starts_late_delays_the_readiness_by_its_time(
-        double seconds
-    )
-    {
-        _old.Member.Instance.Tap = null;
-        var next = _cluster.Add(Defaults, _old);
-        next.RejectsTcp = true;
-        next.Start();
-        _cluster.After(seconds, () => next.RejectsTcp = false);
-
-        Assert.InRange(AssertReadyWithAll(next, within: seconds + 3), seconds, seconds + 3);
-    }
-
-    [Theory]
     [InlineData(0.01)]
     [InlineData(2)]
     public void R17_7_a_member_waits_for_the_handover_of_one_that_leaves_meanwhile(double seconds)
@@ -88,7 +72,7 @@ public sealed class SlowJoinTests
         var next = StartBehind(megabits: 6);
         _cluster.Run(seconds);
 
-        // The old member's port stays open, so only its message ends the wait. Its pause is longer than the short wait for an earlier release.
+        // The old member's port stays open, so only its message ends the wait. Its pause is longer than the wait for that message.
         _old.Process.Stop(finishSeconds: 60);
         _cluster.After(1, () => _old.Process.Pause(1.2));
 

@@ -18,12 +18,9 @@ public sealed class SlowLeaveTests
 
     private List<LogEntry> Warnings => [.. _leaver.Process.Log.Entries(TestLog.DataNotHandedOver)];
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void R17_8_a_stop_continues_while_its_successor_confirms(bool isEarlierRelease)
+    [Fact]
+    public void R17_8_a_stop_continues_while_its_successor_confirms()
     {
-        _stays.Member.Instance.Tap = isEarlierRelease ? null : _stays.Member.Instance.Tap;
         _leaver.BitsPerSecond = 2e6;
         Write(count: 48, bytes: 60_000);
 

@@ -8,31 +8,6 @@ public sealed class VainWaitTests
     private readonly VirtualCluster _cluster = new();
 
     [Fact]
-    public void R17_7_a_member_without_TCP_gives_the_long_value_of_an_earlier_release_up()
-    {
-        var old = StartEarlierRelease();
-        _cluster.Network.HasStreams = false;
-
-        var next = _cluster.Start(Patient, old);
-
-        Assert.InRange(_cluster.Within(6, () => next.Process.IsReady), 3, 6);
-        AssertNames("(1 in all, such as 'key')", next);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void R17_7_a_late_sidecar_is_awaited_beside_a_release_that_has_waited_for_it(bool isRefused)
-    {
-        var old = _cluster.Start();
-        old.SetState("key", new byte[2000]);
-        old.Member.Instance.Tap = new WithoutBlanks(old.Member.Instance.Tap!);
-        _cluster.Run(30);
-
-        AssertAwaitsSidecar(old, isRefused);
-    }
-
-    [Fact]
     public void R17_7_a_late_sidecar_is_awaited_on_a_path_that_loses_long_datagrams()
     {
         var old = _cluster.Start();
@@ -40,25 +15,32 @@ public sealed class VainWaitTests
         old.SetState("key", new byte[2000]);
         _cluster.Run(30);
         _cluster.MaxPacketBytes = 600;
+        old.RejectsTcp = true;
+        var next = _cluster.Start(Patient, old);
+        _cluster.Run(45);
+        Assert.False(next.Process.IsReady);
 
-        AssertAwaitsSidecar(old, isRefused: true);
+        (old.RejectsTcp, _cluster.MaxPacketBytes) = (false, null);
+
+        _cluster.Within(30, () => next.Process.IsReady);
+        Assert.True(next.Member.Snapshot.TryGetState("key", out _));
     }
 
     [Fact]
     public void R17_7_the_time_in_which_a_source_is_cut_off_does_not_count_as_a_wait_in_vain()
     {
-        var old = StartEarlierRelease();
-        _cluster.Network.HasStreams = false;
+        var old = _cluster.Start(Defaults with { Config = Defaults.Config with { Syncs = false } });
+        _cluster.Start(old.Options, old);
+        old.SetState("key", new byte[2000]);
+        _cluster.Run(30);
         var next = _cluster.Start(Patient, old);
-        _cluster.Run(3);
+        _cluster.Run(5);
 
-        _cluster.Split(old);
-        _cluster.Run(4);
+        _cluster.Split(next);
+        _cluster.Run(2.5);
         _cluster.Network.Heal();
-        _cluster.After(1, () => _cluster.Network.HasStreams = true);
 
-        _cluster.Within(20, () => next.Process.IsReady);
-        Assert.True(next.Member.Snapshot.TryGetState("key", out _));
+        Assert.InRange(_cluster.Within(15, () => next.Process.IsReady), 7, 15);
     }
 
     [Fact]
@@ -127,30 +109,6 @@ public sealed class VainWaitTests
     private static void AssertNames(string missing, VirtualMachine machine) =>
         Assert.Contains(missing, Assert.Single(machine.Process.Log.Entries(TestLog.JoinIncomplete)).Message);
 
-    private void AssertAwaitsSidecar(VirtualMachine old, bool isRefused)
-    {
-        (old.RejectsTcp, _cluster.Network.HasStreams) = (isRefused, isRefused);
-        var next = _cluster.Start(Patient, old);
-        _cluster.Run(45);
-        Assert.False(next.Process.IsReady);
-
-        (old.RejectsTcp, _cluster.Network.HasStreams) = (false, true);
-        _cluster.MaxPacketBytes = null;
-
-        _cluster.Within(30, () => next.Process.IsReady);
-        Assert.True(next.Member.Snapshot.TryGetState("key", out _));
-    }
-
-    /// <summary>Starts a member whose core gets the requests of handovers, as the core of an earlier release does.</summary>
-    private VirtualMachine StartEarlierRelease()
-    {
-        var old = _cluster.Start();
-        old.SetState("key", new byte[2000]);
-        old.Member.Instance.Tap = null;
-        _cluster.Run(30);
-        return old;
-    }
-
     private (VirtualMachine Old, VirtualMachine[] Both) BeginTwoJoins()
     {
         var old = _cluster.Start();
@@ -173,36 +131,5 @@ public sealed class VainWaitTests
         _cluster.Run(0.1);
         Assert.True(member.Member.Life.Now.IsFetching);
         _cluster.Within(30, () => member.Member.Snapshot.Members.Count == 0);
-    }
-
-    /// <summary>
-    /// Hides each blank (a request for a piece of a value) from a member's handovers, so the member answers as release 0.1.0-alpha.0.1369 does.
-    /// </summary>
-    private sealed class WithoutBlanks(IPacketTap<NodeIdentity> handovers) : IPacketTap<NodeIdentity>
-    {
-        public bool TryIntercept(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime) =>
-            handovers.TryIntercept(
-                packet.Items is [var note, var blank] && ItemPieces.IsBlank(blank)
-                    ? new(
-                        packet.Header,
-                        packet.Updates,
-                        packet.Broadcasts,
-                        packet.Digest,
-                        PacketExtras<NodeIdentity>.Of(packet.Sync, new[] { note }),
-                        packet.Channel
-                    )
-                    : packet,
-                runtime
-            );
-
-        public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
-            handovers.OnGossip(destination, items);
-
-        public void OnDigest(NodeIdentity sender, ulong digest) => handovers.OnDigest(sender, digest);
-
-        public bool TryDeferRequest(
-            NodeIdentity destination,
-            ArraySegment<SharedItem<NodeIdentity>> notices
-        ) => handovers.TryDeferRequest(destination, notices);
     }
 }

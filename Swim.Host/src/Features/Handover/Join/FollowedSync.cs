@@ -41,9 +41,8 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
 
     public bool IsComplete => _stage == Stage.Complete;
 
-    // The place from which to ask. It is one too early, so that the answer differs from the answers to the core. It is clamped, because a request cannot name
-    // the very first place, and an answer from the last places would look like the confirmation of an earlier release.
-    private uint Asked => Math.Clamp(_next, 2, HandoverSender.LastPlaces) - 1;
+    // The place from which to ask. It is one too early, so that the answer differs from the answers to the core. A request cannot name the very first place.
+    private uint Asked => Math.Max(_next, 2) - 1;
 
     /// <summary>Advances the sync by a <c>SyncRecords</c> packet of the peer, unless the packet leaves a gap.</summary>
     public void OnRecords(SyncPart? part, PacketChannel channel)

@@ -14,8 +14,8 @@ internal sealed class MissingItems(
     private readonly Dictionary<string, SharedItem<NodeIdentity>> _values = [];
     private readonly Dictionary<NodeIdentity, SharedItem<NodeIdentity>> _tags = [];
 
-    // The sources that have no further pieces to give. True marks a source of an earlier release, which sends long values only over a stream.
-    private readonly Dictionary<NodeIdentity, bool> _exhausted = [];
+    // The sources that have no further pieces to give.
+    private readonly HashSet<NodeIdentity> _exhausted = [];
     private long _piecesAt = member.Clock.After(member.Options.Config.ProbePeriod);
     private HandoverTime _nextTurnAt;
     private int _turns;
@@ -56,13 +56,8 @@ internal sealed class MissingItems(
 
     public void PostponePieces(TimeSpan time) => _piecesAt = member.Clock.After(time);
 
-    /// <summary>
-    /// Returns whether the source has given all that it can. A source of an earlier release needs a stream, so it counts only if dials to it get no answer. A
-    /// refused connection does not count, because a sidecar may still be starting.
-    /// </summary>
-    public bool HasAllOf(NodeIdentity source) =>
-        _exhausted.TryGetValue(source, out var needsStream)
-        && (!needsStream || member.Paths.IgnoresDials(source));
+    /// <summary>Returns whether the source has given all that it can.</summary>
+    public bool HasAllOf(NodeIdentity source) => _exhausted.Contains(source);
 
     /// <summary>Continues the present turn, or begins the next.</summary>
     public void AskForPieces(IEnumerable<NodeIdentity> sources)
@@ -147,19 +142,13 @@ internal sealed class MissingItems(
             }
         }
 
-        _exhausted[turn.Peer] = false;
+        _exhausted.Add(turn.Peer);
         EndTurn();
     }
 
     private void AskFor(Transfer turn, SharedItem<NodeIdentity> notice)
     {
-        var isIgnored = false;
-        var requests = ItemPieces.AskFor(
-            member,
-            notice,
-            turn.DatagramRoom,
-            receipt => isIgnored |= receipt == ItemPieces.Receipt.Ignored
-        );
+        var requests = ItemPieces.AskFor(member, notice, turn.DatagramRoom);
 
         if (!requests.Any())
         {
@@ -169,37 +158,8 @@ internal sealed class MissingItems(
 
         _asked = notice;
         turn.Add(requests.TakeWhile(_ => _asked is not null));
-        turn.AddLater(() =>
-        {
-            if (isIgnored)
-            {
-                AskForReceipt(turn, notice);
-            }
-            else
-            {
-                AskForNext(turn);
-            }
-        });
+        turn.AddLater(() => AskForNext(turn));
     }
-
-    // Finds out the release of a source that sends no pieces, so that this member waits as a new member of that release would: a firewall looks like a late
-    // sidecar. The release that began to wait for long values also began to confirm items with a receipt, so an empty reply shows an older release.
-    private void AskForReceipt(Transfer turn, SharedItem<NodeIdentity> notice) =>
-        turn.Add(
-            new HandoverRequest(HandoverKind.Store)
-            {
-                Items = [notice],
-                Replied = receipt =>
-                {
-                    if (receipt.IsEmpty)
-                    {
-                        _exhausted[turn.Peer] = true;
-                    }
-
-                    EndTurn();
-                },
-            }
-        );
 
     private void EndTurn()
     {

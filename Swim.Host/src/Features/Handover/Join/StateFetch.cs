@@ -185,9 +185,8 @@ internal sealed class StateFetch(
             return false;
         }
 
-        // A member of an earlier release that has left gets a moment to begin its handover.
         Sources.CheckPorts(Sources.Former);
-        return !Sources.Former.Any() && (Sources.HasHandover || StalledFor >= member.Options.Config.ProbeRtt);
+        return !Sources.Former.Any();
     }
 
     /// <summary>

@@ -86,7 +86,7 @@ internal sealed class StateSources(
 
     public void OnReply(HandoverReply reply)
     {
-        if (!reply.Answers(_number) || !IsActive(reply.Sender))
+        if (reply.Number != _number || !IsActive(reply.Sender))
         {
             return;
         }
@@ -187,7 +187,7 @@ internal sealed class StateSources(
             return !wasReady && StandingOf(other) == Standing.Silent && !IsFetching(other);
         }
 
-        // Gossip can bring a leave before the leaver's LeaverProgress arrives, and a member of an earlier release sends no LeaverProgress.
+        // Gossip can bring a leave before the leaver's LeaverProgress arrives.
         return _leavers.TryGetValue(other, out var progress)
             ? progress == LeaverProgress.IsHandingOver
             : _ready.ContainsKey(other)

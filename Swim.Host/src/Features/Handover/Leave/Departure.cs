@@ -18,8 +18,6 @@ internal sealed class Departure(
 
     public UnconfirmedData Data => data;
 
-    public Refusals Refusals { get; } = new(data);
-
     public HandoverClock Clock => clock;
 
     /// <summary>How long no successor has confirmed anything. A pause of this member does not count.</summary>

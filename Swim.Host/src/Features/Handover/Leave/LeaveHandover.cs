@@ -3,8 +3,7 @@ namespace Swim.Host;
 /// <summary>
 /// R17.8: leaves the cluster, and hands over to a successor, a member that stays. This class begins one round (one attempt to hand over) after another:
 /// <list type="number">
-/// <item>A member with data begins with a <see cref="RoundBeforeLeave"/>, for members of earlier releases.</item>
-/// <item>The <see cref="LeaveRound"/> after the leave hands over the leave itself, the recent leaves of others, and all data.</item>
+/// <item>The first <see cref="LeaveRound"/> hands over the leave itself, the recent leaves of others, and all data.</item>
 /// <item>While the application stops, a further <see cref="LeaveRound"/> follows each of its writes.</item>
 /// <item>A round that fails is repeated while the application stops. Data that is still unconfirmed at the end of the stop is logged.</item>
 /// </list>
@@ -28,14 +27,13 @@ internal sealed class LeaveHandover(
 
     private readonly HandoverForecast _forecast = new();
     private Departure? _departure;
-    private volatile HandoverRound? _round;
+    private volatile LeaveRound? _round;
 
     // Whether a round has failed, and the member waits to repeat it or is repeating it. A repetition does not delay the end of a stop.
     private bool _isRetrying;
     private long _retryAt;
     private long? _heardAt;
     private int _steps;
-    private Action? _left;
     private Action? _done;
 
     public override bool IsPolled => HasRound;
@@ -52,11 +50,11 @@ internal sealed class LeaveHandover(
     /// <summary>Whether the member had the cluster's state when it began to leave.</summary>
     public bool WasReady => _departure?.WasReady == true;
 
-    /// <summary>Begins to leave, unless the member has begun already.</summary>
+    /// <summary>Announces the leave and begins the handover, unless the member has left already.</summary>
     /// <param name="isStopping">Whether the application stops, and may still write until <see cref="MemberLife.EndStop"/>.</param>
     public void Begin(bool isStopping)
     {
-        if (member.Life.Now.Stage >= LifeStage.Left || _round is not null)
+        if (member.Life.Now.Stage >= LifeStage.Left)
         {
             return;
         }
@@ -68,22 +66,21 @@ internal sealed class LeaveHandover(
 
         _departure = createDeparture();
         _departure.HasHeard = member.Clock.Now - _heardAt < member.Options.Config.ProbeRtt.Ticks;
+        _departure.HasMetNobody = member.Life.Now.HasMetNobody;
+        Announce();
 
-        if (member.Options.Config.Syncs && _departure.Data.Any)
+        if (!member.Snapshot.HasLeft || member.Guard.IsOff)
         {
-            SetRound(new RoundBeforeLeave(member, _departure));
+            return;
         }
-        else
-        {
-            Leave(_departure);
-        }
-    }
 
-    /// <summary>Calls back once the leave is announced, or was given up.</summary>
-    public void WhenLeft(Action left)
-    {
-        _left += left;
-        CallBack();
+        var round = BeginRound(_departure, isFirst: true);
+
+        // Members that have just left get no gossip, and may still look for a successor.
+        foreach (var other in leaves.Latest.Union(changes.Askers))
+        {
+            sender.Send(other, 0, round.QuestionFor(other));
+        }
     }
 
     /// <summary>Calls back once no round is in progress.</summary>
@@ -91,24 +88,6 @@ internal sealed class LeaveHandover(
     {
         _done += done;
         CallBack();
-    }
-
-    /// <summary>Announces the leave now, if a round still delays it.</summary>
-    public void AnnounceNow()
-    {
-        if (_round is RoundBeforeLeave)
-        {
-            Leave(_departure!);
-        }
-    }
-
-    /// <summary>Announces the leave now, unless that would end a transfer that no member could accept after the leave.</summary>
-    public void AnnounceUnlessNeeded()
-    {
-        if (_round is RoundBeforeLeave { IsNeeded: false })
-        {
-            Leave(_departure!);
-        }
     }
 
     /// <inheritdoc cref="UnconfirmedData.Adopt"/>
@@ -129,8 +108,6 @@ internal sealed class LeaveHandover(
 
         _round?.OnReply(reply);
     }
-
-    public void NoteRefusal(NodeIdentity other) => (_round as LeaveRound)?.NoteRefusal(other);
 
     public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
     {
@@ -227,13 +204,9 @@ internal sealed class LeaveHandover(
         CallBack();
     }
 
-    private void Follow(HandoverRound ended, Departure departure)
+    private void Follow(LeaveRound ended, Departure departure)
     {
-        if (ended is RoundBeforeLeave)
-        {
-            Leave(departure);
-        }
-        else if (ended.State == RoundState.GivenUp && member.Life.Now.IsFinishing && departure.Data.Any)
+        if (ended.State == RoundState.GivenUp && member.Life.Now.IsFinishing && departure.Data.Any)
         {
             SetRound(null);
             _isRetrying = true;
@@ -258,36 +231,10 @@ internal sealed class LeaveHandover(
 
     private void CallBack()
     {
-        if (_round is not RoundBeforeLeave)
-        {
-            _left?.Invoke();
-            _left = null;
-        }
-
         if (_round is null)
         {
             _done?.Invoke();
             _done = null;
-        }
-    }
-
-    private void Leave(Departure departure)
-    {
-        SetRound(null);
-        departure.HasMetNobody = member.Life.Now.HasMetNobody;
-        Announce();
-
-        if (!member.Snapshot.HasLeft || member.Guard.IsOff)
-        {
-            return;
-        }
-
-        var round = BeginRound(departure, isFirst: true);
-
-        // Members that have just left get no gossip, and may still look for a successor.
-        foreach (var other in leaves.Latest.Union(changes.Askers))
-        {
-            sender.Send(other, 0, round.QuestionFor(other));
         }
     }
 
@@ -349,7 +296,7 @@ internal sealed class LeaveHandover(
         return round;
     }
 
-    private void SetRound(HandoverRound? round)
+    private void SetRound(LeaveRound? round)
     {
         _round = round;
         DueAt = 0;

@@ -1,11 +1,25 @@
 namespace Swim.Host;
 
-/// <summary>R17.8: one attempt of a member that has left to hand over its leave, some records of others, and all unconfirmed data.</summary>
+/// <summary>
+/// R17.8: one attempt of a member that has left to find a successor, a member that stays, and to hand over its leave, some records of others, and all
+/// unconfirmed data. If the successor falls silent, the round tries another. The stalled transfer continues, because a link may be only slow, and a transfer
+/// that restarted each time would never end.
+/// </summary>
 /// <remarks>The diagram at R17.8 in <c>spec/protocol.md</c> shows the normal course of the exchange.</remarks>
-internal sealed class LeaveRound : HandoverRound
+internal sealed class LeaveRound
 {
     private const int OfferedMembers = 2;
 
+    // Limits the simultaneous transfers, because each prolongs the stop. If three successors stall, the fault is likely to be this member's own.
+    private const int MaxAttempts = 3;
+
+    // Limits how long a request may wait in a stream, which on a slow link can be behind a megabyte of contents. A stream has the same timeout.
+    private static readonly TimeSpan MaxQueueTime = TimeSpan.FromSeconds(10);
+
+    private readonly List<Attempt> _attempts = [];
+    private readonly HostedMember _member;
+    private readonly Departure _departure;
+    private readonly SuccessorSearch _search;
     private readonly HandoverSender _sender;
     private readonly RecentLeaves _leaves;
     private readonly MemberRecord<NodeIdentity>[] _records;
@@ -19,32 +33,55 @@ internal sealed class LeaveRound : HandoverRound
         Departure departure,
         MemberRecord<NodeIdentity>[] records
     )
-        : base(member, departure)
     {
+        _member = member;
+        _departure = departure;
         _sender = sender;
         _leaves = leaves;
         _records = records;
-        _unknownPeers = departure.CreateUnknownPeerSearch(leaves.Latest, Search);
+        _search = departure.CreateSearch(QuestionFor);
+        _unknownPeers = departure.CreateUnknownPeerSearch(leaves.Latest, _search);
     }
 
-    protected override bool IsOutOfTime => HasStalled;
+    public RoundState State { get; private set; }
+
+    public bool IsOver => State >= RoundState.Confirmed;
+
+    /// <summary>Whether a transfer has begun, and its successor may still stay.</summary>
+    public bool HasSuccessor => _attempts.Count > 0;
+
+    private UnconfirmedData Data => _departure.Data;
+    private StopTimes Times => new(_member.Options.LeaveTimeout);
+    private TimeSpan AnswerTimeout => Times.AnswerTimeout(_member.Options.Config.ProbeRtt);
+
+    /// <summary>Whether the search has no member left to ask. With unconfirmed data, the first lookup of the seeds must have ended too.</summary>
+    private bool HasAskedAll => _search.IsExhausted && (_departure.KnowsSeedsToTell || !Data.Any);
+
+    private bool IsSuccessorAnswering => _attempts.Exists(one => IsReachable(one, 2 * Times.Stall));
+
+    /// <summary>Whether nothing was confirmed within the handover's timeout, and no request may still be waiting in a stream.</summary>
+    private bool HasStalled =>
+        _departure.StalledFor >= Times.Handover && !(_departure.StalledFor < MaxQueueTime && MayBeQueued);
+
+    /// <summary>Whether a request of a transfer, or a question of the search, is under way to a member that still answers earlier requests.</summary>
+    private bool MayBeQueued =>
+        _attempts.Exists(one => IsReachable(one, Times.Handover))
+        || _search.LaggingMembers(Times.Handover).Any(other => !_member.Paths.FailsToDial(other));
 
     /// <summary>Whether a joining member would wait for this round: it waits for a ready member's first handover, but not for later writes.</summary>
-    private bool IsAwaited => Departure.WasReady && Data.IsNothingConfirmed && Data.Any;
+    private bool IsAwaited => _departure.WasReady && Data.IsNothingConfirmed && Data.Any;
 
     /// <summary>Whether the search has ended. A member without data hands over only its leave, so it does not wait for every silent member.</summary>
     private bool IsSearchOver =>
         HasData
             ? HasAskedAll && !HasSuccessor
-            : HasAskedAll || Search.HasSettled || Search.HasLasted(AnswerTimeout);
+            : HasAskedAll || _search.HasSettled || _search.HasLasted(AnswerTimeout);
 
     /// <summary>What follows a search that has ended without a transfer. The first row that matches decides.</summary>
     private RoundState Conclusion =>
         this switch
         {
-            // Only members of earlier releases stay. They know of the leave, but accept no data after a leave.
-            { HasFoundMember: true, HasData: true } => RoundState.GivenUp,
-            { HasFoundMember: false, Search.IsExhausted: false } => RoundState.GivenUp,
+            { HasFoundMember: false, _search.IsExhausted: false } => RoundState.GivenUp,
             { HasData: false } => RoundState.Needless,
             { _unknownPeers.IsOver: false } => RoundState.SearchingUnknownPeers,
 
@@ -54,14 +91,14 @@ internal sealed class LeaveRound : HandoverRound
         };
 
     private bool HasData => Data.Any;
-    private bool HasFoundMember => Search.Found.Any();
+    private bool HasFoundMember => _search.Found.Any();
     private bool IsCertainlyLast =>
-        !(_unknownPeers.HasUnexplainedSilence || Departure.MayMissCluster || Departure.MayBeBlocked);
+        !(_unknownPeers.HasUnexplainedSilence || _departure.MayMissCluster || _departure.MayBeBlocked);
 
-    /// <summary>Returns a status request with as many records as fit, because an earlier release or another leaving member gets nothing else.</summary>
-    public override HandoverRequest QuestionFor(NodeIdentity other)
+    /// <summary>Returns a status request with as many records as fit, because another leaving member gets nothing else.</summary>
+    public HandoverRequest QuestionFor(NodeIdentity other)
     {
-        var instance = Member.Instance;
+        var instance = _member.Instance;
         var room =
             _sender.RoomIn(PacketChannel.Datagram, other)
             - HandoverRequest.Status.Body.Length
@@ -73,21 +110,125 @@ internal sealed class LeaveRound : HandoverRound
         return question with { Records = [.. fitting, instance.OwnRecord] };
     }
 
-    public override void OnReply(HandoverReply reply)
+    public void OnReply(HandoverReply reply)
     {
-        base.OnReply(reply);
+        _search.OnReply(reply);
         _unknownPeers.OnReply(reply);
+
+        var attempt = _attempts.Find(one => one.Requests.Peer == reply.Sender);
+        attempt?.HeardAt = _departure.Clock.Now;
+
+        if (attempt?.Requests.TryAccept(reply) != true)
+        {
+            return;
+        }
+
+        if (reply.Role == HandoverRole.Left)
+        {
+            _search.Note(reply);
+        }
+        else
+        {
+            _departure.NoteProgress();
+        }
     }
 
-    public void NoteRefusal(NodeIdentity other) => Departure.Refusals.Note(other, Search);
+    public void Advance()
+    {
+        _attempts.RemoveAll(one => _search.HasFoundGone(one.Requests.Peer));
+        var advancing = _attempts.Find(one => !IsStalled(one)) ?? TryBeginTransfer();
+        State = advancing switch
+        {
+            _ when HasStalled => RoundState.GivenUp,
+            null => ContinueStalled() ?? ContinueSearch(),
+            _ => Continue(advancing) ?? RoundState.Transferring,
+        };
+    }
 
-    protected override bool CanBeSuccessor(HandoverReply reply) => reply is not EarlierReply;
+    private bool IsStalled(Attempt attempt) =>
+        _departure.Clock.GetElapsedTime(attempt.Requests.AdvancedAt) >= Times.Stall;
 
-    protected override void FillTransfer(
-        Transfer transfer,
-        SharedData<NodeIdentity> data,
-        HandoverReply successor
-    )
+    private bool IsReachable(Attempt attempt, TimeSpan within) =>
+        _departure.Clock.GetElapsedTime(attempt.HeardAt) < within
+        && !_member.Paths.FailsToDial(attempt.Requests.Peer);
+
+    /// <summary>Begins a transfer, or returns null. Prefers a ready successor, because a fetching member may not have found its cluster yet.</summary>
+    private Attempt? TryBeginTransfer()
+    {
+        // While a successor answers, a second transfer would only use up half of a slow link.
+        if (_attempts.Count == MaxAttempts || IsSuccessorAnswering)
+        {
+            return null;
+        }
+
+        var able = _search
+            .Found.Where(reply => !_attempts.Exists(one => one.Requests.Peer == reply.Sender))
+            .OrderByDescending(reply => Data.MayReceiveAll(reply.Sender))
+            .ToList();
+        var best = able.Find(reply =>
+            reply.Role != HandoverRole.Fetching && Data.MayReceiveAll(reply.Sender)
+        );
+
+        if ((best ?? (_search.HasSettled ? able.FirstOrDefault() : null)) is not { } successor)
+        {
+            return null;
+        }
+
+        var attempt = new Attempt(_departure.CreateTransfer(successor.Sender), _member.Snapshot.Data);
+        FillTransfer(attempt.Requests, attempt.Data, successor);
+        attempt.HeardAt = _departure.Clock.Now;
+        _attempts.Add(attempt);
+        _departure.NoteProgress();
+        return attempt;
+    }
+
+    /// <summary>Repeats the requests of the stalled transfers, and has the search find out whether their successors have ended.</summary>
+    private RoundState? ContinueStalled()
+    {
+        foreach (var attempt in _attempts.ToList())
+        {
+            if (Continue(attempt) is { } state)
+            {
+                return state;
+            }
+
+            if (_departure.Clock.HasReached(attempt.RecheckAt))
+            {
+                attempt.RecheckAt = _departure.Clock.After(Times.Stall);
+                _search.TreatAsSilent(attempt.Requests.Peer);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Advances a transfer, and returns the round's next state if the transfer is complete, or else null.</summary>
+    private RoundState? Continue(Attempt attempt)
+    {
+        attempt.Requests.Advance();
+
+        if (!attempt.Requests.IsDone)
+        {
+            return null;
+        }
+
+        if (attempt.Requests.Omitted is [var item, ..])
+        {
+            Log.ItemNeedsStream(_member.Logger, item.Kind, PrintableText.Of(item.Key), item.Length);
+        }
+
+        if (Data.DescribeDropped() is { } dropped)
+        {
+            Log.DataNotHandedOver(_member.Logger, dropped);
+        }
+
+        Data.Confirm(attempt.Data);
+        _attempts.Clear();
+        return RoundState.Confirmed;
+    }
+
+    /// <summary>Adds to a transfer what the successor may lack.</summary>
+    private void FillTransfer(Transfer transfer, SharedData<NodeIdentity> data, HandoverReply successor)
     {
         transfer.AddRecords(_records, asked: QuestionFor(successor.Sender), _leaves.PeriodsLeft);
         Data.AddTo(transfer, data, successor);
@@ -98,7 +239,8 @@ internal sealed class LeaveRound : HandoverRound
         }
     }
 
-    protected override RoundState ContinueSearch()
+    /// <summary>Advances the search while no transfer advances, and returns the next state.</summary>
+    private RoundState ContinueSearch()
     {
         var next = IsSearchOver ? Conclusion : AskKnownMembers();
 
@@ -112,20 +254,20 @@ internal sealed class LeaveRound : HandoverRound
 
     private RoundState AskKnownMembers()
     {
-        Search.Advance();
+        _search.Advance();
         OfferToSilent();
 
         // Silent members may have been replaced together with their machines.
-        return Search.HasLasted(AnswerTimeout) ? RoundState.SearchingUnknownPeers : RoundState.Searching;
+        return _search.HasLasted(AnswerTimeout) ? RoundState.SearchingUnknownPeers : RoundState.Searching;
     }
 
     /// <summary>Sends the newest items to silent members. A paused member finds the items in its sockets, even after this member has ended.</summary>
     private void OfferToSilent()
     {
-        var silent = Search.SilentMembers.Take(OfferedMembers);
+        var silent = _search.SilentMembers.Take(OfferedMembers);
 
         if (
-            Departure.StalledFor < Times.LastOffer
+            _departure.StalledFor < Times.LastOffer
             || IsSuccessorAnswering
             || !silent.Any()
             || Data.DequeueNewest() is not [_, ..] items
@@ -136,9 +278,17 @@ internal sealed class LeaveRound : HandoverRound
 
         foreach (var other in silent)
         {
-            var transfer = Departure.CreateTransfer(other);
+            var transfer = _departure.CreateTransfer(other);
             transfer.AddItems(items, answered: (_, _) => { });
             transfer.SendBlindly();
         }
+    }
+
+    /// <param name="Data">The snapshot that the transfer hands over.</param>
+    private sealed record Attempt(Transfer Requests, SharedData<NodeIdentity> Data)
+    {
+        public HandoverTime HeardAt { get; set; }
+
+        public HandoverTime RecheckAt { get; set; }
     }
 }

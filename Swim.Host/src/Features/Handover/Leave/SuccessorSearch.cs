@@ -99,7 +99,7 @@ internal sealed class SuccessorSearch(
 
         candidate.HeardAt = clock.Now;
 
-        if (reply.Answers(candidate.Number))
+        if (reply.Number == candidate.Number)
         {
             Note(reply);
         }
@@ -114,8 +114,6 @@ internal sealed class SuccessorSearch(
             _foundAt ??= reply.Role == HandoverRole.Left ? null : clock.Now;
         }
     }
-
-    public Candidate? CandidateOf(NodeIdentity other) => _asked.GetValueOrDefault(other);
 
     /// <summary>Treats a member as silent again, because it has stopped confirming.</summary>
     public void TreatAsSilent(NodeIdentity other) =>
@@ -166,7 +164,7 @@ internal sealed class SuccessorSearch(
     }
 
     /// <summary>A member that was asked, with the number of its question.</summary>
-    public sealed record Candidate(NodeIdentity Identity, uint Number)
+    private sealed record Candidate(NodeIdentity Identity, uint Number)
     {
         public HandoverReply? Reply { get; set; }
 

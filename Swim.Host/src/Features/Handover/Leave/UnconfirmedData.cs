@@ -97,13 +97,6 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         }
     }
 
-    /// <summary>Adds all unconfirmed data to a transfer, for a receiver that cannot compare its items.</summary>
-    public void AddAllTo(Transfer transfer, SharedData<NodeIdentity> data)
-    {
-        AddBroadcastsTo(transfer, data);
-        transfer.AddItems(ItemsOf(data), NoteAnswer);
-    }
-
     /// <summary>Returns the newest items that no earlier call has seen.</summary>
     public List<SharedItem<NodeIdentity>> DequeueNewest()
     {

@@ -71,7 +71,7 @@ internal sealed class ItemNews(HostedMember member, Action<SharedItem<NodeIdenti
         var arrived = Array.FindAll(reply.Items, item => !item.IsNotice && IsLacking(item));
         adopt(arrived);
 
-        if (_asked is not { } asked || !reply.Answers(asked.Number))
+        if (_asked is not { } asked || reply.Number != asked.Number)
         {
             return false;
         }

@@ -27,13 +27,9 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender, L
 
     public void OnReply(HandoverReply reply)
     {
-        if (reply is not EarlierReply && reply.Role != HandoverRole.Left)
-        {
-            _source = reply.Sender;
-        }
-
         if (reply.Role != HandoverRole.Left)
         {
+            _source = reply.Sender;
             _answeredUntil = member.Clock.After(member.Options.Config.ProbeRtt);
         }
 

@@ -57,8 +57,7 @@ internal static class HandoverRoles
 }
 
 /// <summary>
-/// A request or a reply of a handover. It travels as the first item of a packet, in the form of an answer to a query, because members of earlier
-/// releases ignore an answer for which they have not asked.
+/// A request or a reply of a handover. It travels as the first item of a packet, in the form of an answer to a query.
 /// </summary>
 /// <param name="Number">A random number, which the reply repeats.</param>
 internal sealed record HandoverNote(
@@ -71,7 +70,7 @@ internal sealed record HandoverNote(
     private const string Key = SharedItem.ReservedPrefix + "handover";
     private const int HeadSize = 6;
 
-    /// <summary>Reads the note in an item. Returns null if the item is no note, or a note that this release does not know.</summary>
+    /// <summary>Reads the note in an item. Returns null if the item is no note, or a note of an unknown kind.</summary>
     public static HandoverNote? Of(SharedItem<NodeIdentity> item)
     {
         if (item is not { Kind: SharedItemKind.Answer, Key: Key })

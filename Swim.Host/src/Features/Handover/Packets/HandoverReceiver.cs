@@ -97,11 +97,6 @@ internal sealed class HandoverReceiver(
                     );
         }
 
-        if (EarlierReply.Of(packet) is { } reply)
-        {
-            return () => Replied(reply);
-        }
-
         return packet.Header.Kind switch
         {
             MessageKind.Broadcast when RecentLeaves.HasLeft(member, source) => () => StoreBroadcasts(packet),

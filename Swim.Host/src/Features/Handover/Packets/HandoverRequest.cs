@@ -27,7 +27,7 @@ internal sealed record HandoverRequest(HandoverKind Kind, ReadOnlyMemory<byte> B
 }
 
 /// <summary>The reply to a <see cref="HandoverRequest"/>.</summary>
-internal record HandoverReply(
+internal sealed record HandoverReply(
     NodeIdentity Sender,
     HandoverRole Role,
     uint Number,
@@ -38,10 +38,8 @@ internal record HandoverReply(
     public SharedItem<NodeIdentity>[] Items { get; init; } = [];
 
     /// <summary>The checksum of the sender's items, in a reply to a <see cref="HandoverKind.Status"/>.</summary>
-    public virtual ulong? Digest => HandoverStatus.Read(Body).Digest;
-
-    public virtual bool Answers(uint number) => Number == number;
+    public ulong Digest => HandoverStatus.Read(Body).Digest;
 
     /// <summary>Returns the time since which the sender of this reply to a <see cref="HandoverKind.Status"/> has certainly been ready.</summary>
-    public virtual HandoverTime ReadySince(HandoverTime now) => now - HandoverStatus.Read(Body).ReadyFor;
+    public HandoverTime ReadySince(HandoverTime now) => now - HandoverStatus.Read(Body).ReadyFor;
 }

@@ -2,16 +2,11 @@ using Swim.Core;
 
 namespace Swim.Host;
 
-/// <summary>
-/// Writes and sends the packets of handovers.
-/// <para>
-/// A request is a <c>SyncReply</c> that asks for the last few places (positions) of a sync. So a member of an earlier release stores the request's records and
-/// items, and confirms them with a nearly empty <c>SyncRecords</c>, whose first place repeats a part of the request's number.
-/// </para>
-/// </summary>
+/// <summary>Writes and sends the packets of handovers. A request travels in a <c>SyncReply</c>, and a reply in an <c>Items</c> packet.</summary>
 internal sealed class HandoverSender(HostedMember member)
 {
-    public const uint LastPlaces = 0xFFFF_0000;
+    // A SyncReply must name places (positions) of a sync, so a request names some of the last. Its receiver does not read them.
+    private const uint LastPlaces = 0xFFFF_0000;
 
     // The key of an item that only pads a request. The item is an answer, because a member ignores an answer for which it has not asked.
     private const string PaddingKey = SharedItem.ReservedPrefix + "padding";

@@ -22,7 +22,7 @@ internal sealed class ItemPieces(HostedMember member) : Feature
     // The value that each joining member is fetching. The value is kept here, because a key can change faster than its pieces travel.
     private readonly List<(NodeIdentity Asker, SharedItem<NodeIdentity> Value)> _served = [];
 
-    /// <summary>What the reply to a piece or a blank says. A member of an earlier release ignores both, and its reply is empty.</summary>
+    /// <summary>What the reply to a piece or a blank says.</summary>
     public enum Receipt : byte
     {
         Ignored,
@@ -51,9 +51,8 @@ internal sealed class ItemPieces(HostedMember member) : Feature
     public static IEnumerable<HandoverRequest> AskFor(
         HostedMember member,
         SharedItem<NodeIdentity> notice,
-        int room,
-        Action<Receipt> received
-    ) => Split(member, BlankKey, WithContent(notice, new byte[notice.Length]), room, received);
+        int room
+    ) => Split(member, BlankKey, WithContent(notice, new byte[notice.Length]), room, _ => { });
 
     public static bool IsPiece(SharedItem<NodeIdentity> item) =>
         item is { Kind: SharedItemKind.Answer, Key: PieceKey };

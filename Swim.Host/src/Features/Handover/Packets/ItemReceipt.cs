@@ -32,12 +32,6 @@ internal static class ItemReceipt
         SharedItem<NodeIdentity>[] items
     )
     {
-        // A member of an earlier release stores whole items, and reports nothing about notices.
-        if (reply.IsEmpty)
-        {
-            return Array.FindAll(items, item => item.IsNotice);
-        }
-
         // A receiver omits an item whose version it rejects (R17.2). The bits then belong to other items, so all items count as lacking.
         var reader = new FieldReader(reply.Span);
         var count = reader.ReadNumber<ushort>();

@@ -141,7 +141,7 @@ internal sealed class Transfer(
             return false;
         }
 
-        if (_barrier is { } barrier && reply.Answers(barrier.Number))
+        if (_barrier is { } barrier && reply.Number == barrier.Number)
         {
             barrier.Preceding.ForEach(lost => lost.DueAt = clock.Now);
             _barrier = null;
@@ -150,7 +150,7 @@ internal sealed class Transfer(
             return false;
         }
 
-        if (_pending.Find(one => reply.Answers(one.Number)) is { } answered)
+        if (_pending.Find(one => one.Number == reply.Number) is { } answered)
         {
             if (answered.IsOnStream)
             {

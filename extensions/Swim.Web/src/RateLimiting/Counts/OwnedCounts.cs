@@ -129,7 +129,7 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
                 return PermitCount.Create(key, rule);
             }
 
-            // R27.10: an even refill stays on, because members of the first release cannot ask for it, and would wait while the others take all tokens.
+            // R27.10: an even refill stays on, because limiters with both kinds of refill share the count, and each request would otherwise switch it.
             known.Rule = rule with
             {
                 RefillsEvenly = rule.RefillsEvenly || known.Rule.RefillsEvenly,
