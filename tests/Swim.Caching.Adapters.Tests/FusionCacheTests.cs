@@ -264,7 +264,7 @@ public sealed class FusionCacheTests : IAsyncDisposable
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task R21_7_Keys_and_tags_reach_an_instance_without_channels()
+    public async Task Keys_and_tags_reach_an_instance_with_Streams_off()
     {
         var writer = await StartAsync(Instances.NeverExpire);
         var instance = await _instances.StartAsync(swim =>

@@ -1,31 +1,34 @@
 namespace Swim.Caching.Tests;
 
-/// <summary>R20.1, R21.7: an instance whose tags leave no room for its offer exchanges removals as events.</summary>
+/// <summary>R20.1: tags must leave room for the offer, without which an instance would get no removals.</summary>
 public sealed class FullTagsTests
 {
+    private static readonly string Routes = new('x', 65_400);
+
     [Fact]
-    public async Task A_removal_reaches_an_instance_whose_tags_take_the_room_of_its_offer()
+    public async Task Tags_that_would_displace_the_offer_are_refused_and_removals_still_arrive()
     {
         await using var first = await Instance.StartAsync();
         await using var full = await Instance.StartAsync(first);
-        var tags = new Dictionary<string, string> { ["routes"] = new('x', 65_400) };
-        await full.Cluster.UpdateTagsAsync(tags, Deadline.Token);
-        await Deadline.UntilAsync(
-            () => first.Cluster.GetMetadata(full.Cluster.Identity).Tags.ContainsKey("routes"),
-            () => "the tags arrive"
+        var tags = new Dictionary<string, string> { ["routes"] = Routes };
+
+        await Assert.ThrowsAsync<ArgumentException>(() => full.Cluster.UpdateTagsAsync(tags, Deadline.Token));
+
+        await full.GetAsync("a1", "old");
+        await first.Cache.RemoveAsync("a1", Deadline.Token);
+        await full.LoadsAsync("a1", "new");
+    }
+
+    [Fact]
+    public async Task An_instance_whose_tags_leave_no_room_for_its_offer_does_not_start()
+    {
+        await using var full = new Instance(
+            null,
+            new() { Member = member => member.Tags["routes"] = Routes }
         );
 
-        foreach (var (key, remover, reader) in new[] { ("a1", first, full), ("a2", full, first) })
-        {
-            await reader.GetAsync(key, "old");
-            await Deadline.PollAsync(
-                async () =>
-                {
-                    await remover.Cache.RemoveAsync(key, Deadline.Token);
-                    return await reader.GetAsync(key, "new") == "new";
-                },
-                () => $"the removal of {key} arrives"
-            );
-        }
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => full.StartAsync(Deadline.Token));
+
+        Assert.Contains("subscriptions", refusal.Message);
     }
 }

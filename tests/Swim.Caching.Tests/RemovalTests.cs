@@ -90,7 +90,7 @@ public sealed class RemovalTests
         await first.LoadsAsync("a1", "loaded");
     }
 
-    /// <summary>R21.7.</summary>
+    /// <summary>R20.14.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -108,13 +108,6 @@ public sealed class RemovalTests
 
         foreach (var (from, to, tag) in new[] { (first, second, "a"), (second, first, "b") })
         {
-            // A cache sends events only when it has heard of the other instance, and nothing else shows that.
-            await Deadline.UntilAsync(
-                () =>
-                    from.Cache.RemoveAsync("probe", CancellationToken.None).IsCompleted
-                    && to.Sum("swim.cache.removals.applied") > 0,
-                () => "a first removal arrives"
-            );
             await Task.WhenAll(to.GetAsync($"{tag}1", "old"), to.GetAsync($"{tag}2", "old"));
             await from.Cache.RemoveAsync($"{tag}1", Deadline.Token);
             await to.LoadsAsync($"{tag}1", "new");

@@ -1,6 +1,6 @@
 ---------------------------- MODULE CacheLevels ----------------------------
 (* The loads of one key at several instances, and the second level that    *)
-(* they share (R21.1, R21.5 to R21.7).  There is no clock: a removal       *)
+(* they share (R21.1, R21.5, R21.6).  There is no clock: a removal         *)
 (* arrives some time later, or a gap in its place.  A value is the number  *)
 (* of changes that its source had seen when it was loaded.                 *)
 EXTENDS Naturals, Sequences
@@ -13,8 +13,6 @@ CONSTANTS
     Gaps,
     Crashes,
     Waits,          \* WaitForAllInstances
-    HasChannels,
-    HasEvents,      \* whether removals travel as events
     IsRemoverPrompt \* whether a removal is published within two seconds of reaching the second level
 
 VARIABLES
@@ -22,11 +20,10 @@ VARIABLES
     shared,   \* the write that the second level holds
     caches,
     links,    \* the messages from one instance to another, in order
-    events,
     fuel,
     history
 
-vars == <<source, shared, caches, links, events, fuel, history>>
+vars == <<source, shared, caches, links, fuel, history>>
 
 None == 99
 Nothing == [id |-> None, value |-> None]
@@ -75,11 +72,6 @@ Apply(c, kind) ==
       [] kind = "gap"  -> Clear(c)
       [] OTHER         -> RemoveFromMemory(c, "copy")
 
-(* R21.7: an event has no kind for copies. *)
-AddToEvent(kind) == HasEvents /\ (kind = "key" \/ HasChannels)
-
-KindOfEvent == IF HasChannels THEN "copy" ELSE "key"
-
 -----------------------------------------------------------------------------
 (* The environment.                                                         *)
 
@@ -91,7 +83,6 @@ Init ==
             [runs |-> TRUE, memory |-> None, load |-> NoLoad, remembers |-> FALSE, change |-> NoChange,
              underWay |-> {}, recent |-> {}, repairs |-> {}]]
     /\ links = [i \in Instances |-> [j \in Instances |-> <<>>]]
-    /\ events = {}
     /\ fuel = [loads |-> Loads, gaps |-> Gaps, crashes |-> Crashes]
     /\ history = [returned |-> 0, hasReadOld |-> FALSE, hasChainedRepairs |-> FALSE]
 
@@ -102,10 +93,7 @@ Becomes(me, changed) == caches' = [caches EXCEPT ![me] = changed]
 Spend(what) == fuel[what] > 0 /\ fuel' = [fuel EXCEPT ![what] = @ - 1]
 
 Send(me, kinds) ==
-    LET ReceiversIf(isUsed) == IF isUsed THEN Running \ {me} ELSE {} IN
-    /\ links' = [links EXCEPT ![me] =
-        [j \in Instances |-> IF j \in ReceiversIf(HasChannels) THEN links[me][j] \o kinds ELSE <<>>]]
-    /\ events' = events \cup {[to |-> j, cause |-> Head(kinds)] : j \in ReceiversIf(AddToEvent(Head(kinds)))}
+    links' = [links EXCEPT ![me] = [j \in Instances |-> IF j \in Running \ {me} THEN links[me][j] \o kinds ELSE <<>>]]
 
 WithCall(kind) == IF Waits THEN <<kind, "call">> ELSE <<kind>>
 
@@ -116,17 +104,17 @@ BeginLoad(i) ==
                 ELSE [NoLoad EXCEPT !.stage = "copied", !.value = shared.value]
     IN /\ c.runs /\ c.memory = None /\ c.load.stage = "none" /\ Spend("loads")
        /\ Becomes(i, [c EXCEPT !.load = [load EXCEPT !.needs = history.returned]])
-       /\ UNCHANGED <<source, shared, links, events, history>>
+       /\ UNCHANGED <<source, shared, links, history>>
 
 ReadSource(i) ==
     /\ caches[i].load.stage = "missed"
     /\ Becomes(i, [caches[i] EXCEPT !.load.stage = "loaded", !.load.value = source])
-    /\ UNCHANGED <<source, shared, links, events, fuel, history>>
+    /\ UNCHANGED <<source, shared, links, fuel, history>>
 
 Join(i) ==
     /\ caches[i].load.stage # "none" /\ caches[i].load.joinerNeeds < history.returned
     /\ Becomes(i, [caches[i] EXCEPT !.load.joinerNeeds = history.returned])
-    /\ UNCHANGED <<source, shared, links, events, fuel, history>>
+    /\ UNCHANGED <<source, shared, links, fuel, history>>
 
 (* A caller that asks again is like any later one, because it can only get a load that began after it. *)
 EndLoad(i) ==
@@ -138,25 +126,25 @@ EndLoad(i) ==
     IN /\ c.load.stage \in {"copied", "loaded"}
        /\ Becomes(i, [Write(TryStore(c), id) EXCEPT !.load = NoLoad])
        /\ history' = [history EXCEPT !.hasReadOld = @ \/ c.load.value < needs]
-       /\ UNCHANGED <<source, shared, links, events, fuel>>
+       /\ UNCHANGED <<source, shared, links, fuel>>
 
 Land(i) ==
     \E write \in caches[i].underWay :
         /\ shared' = write
         /\ Becomes(i, [caches[i] EXCEPT !.underWay = @ \ {write}])
-        /\ UNCHANGED <<source, links, events, fuel, history>>
+        /\ UNCHANGED <<source, links, fuel, history>>
 
 Change(i) ==
     /\ i \in Removers /\ caches[i].change.stage = "none" /\ source < Changes
     /\ source' = source + 1
     /\ Becomes(i, [BeginChange(caches[i]) EXCEPT !.change = [stage |-> "begun", number |-> source + 1, open |-> {}]])
-    /\ UNCHANGED <<shared, links, events, fuel, history>>
+    /\ UNCHANGED <<shared, links, fuel, history>>
 
 RemoveShared(i) ==
     /\ caches[i].change.stage = "begun"
     /\ shared' = Nothing
     /\ Becomes(i, [caches[i] EXCEPT !.change.stage = "removed"])
-    /\ UNCHANGED <<source, links, events, fuel, history>>
+    /\ UNCHANGED <<source, links, fuel, history>>
 
 Round(me, stage, kind) ==
     LET change == IF Waits THEN [caches[me].change EXCEPT !.stage = stage, !.open = Running \ {me}] ELSE NoChange IN
@@ -174,32 +162,24 @@ Return(i) ==
     /\ IsAnswered(i, "second")
     /\ history' = [history EXCEPT !.returned = Max(@, caches[i].change.number)]
     /\ Becomes(i, [caches[i] EXCEPT !.change = NoChange])
-    /\ UNCHANGED <<source, shared, links, events, fuel>>
+    /\ UNCHANGED <<source, shared, links, fuel>>
 
-(* `cause` is what was sent, and `kind` what it is taken for. *)
-Take(me, kind, cause) ==
+Take(me, kind) ==
     LET applied == Apply(caches[me], kind) IN
     /\ Becomes(me, applied)
-    /\ history' = [history EXCEPT !.hasChainedRepairs = @ \/ (cause = "copy" /\ applied.repairs # caches[me].repairs)]
+    /\ history' = [history EXCEPT !.hasChainedRepairs = @ \/ (kind = "copy" /\ applied.repairs # caches[me].repairs)]
     /\ UNCHANGED <<source, shared>>
 
 IsNext(from, to, kinds) == links[from][to] # <<>> /\ Head(links[from][to]) \in kinds
 
-Dequeue(from, to) == links' = [links EXCEPT ![from][to] = Tail(@)] /\ UNCHANGED events
+Dequeue(from, to) == links' = [links EXCEPT ![from][to] = Tail(@)]
 
 Receive(j, i) ==
     /\ IsNext(j, i, {"key", "copy"}) /\ Dequeue(j, i)
-    /\ Take(i, Head(links[j][i]), Head(links[j][i]))
+    /\ Take(i, Head(links[j][i]))
     /\ UNCHANGED fuel
 
-Lose(j, i) == IsNext(j, i, {"key", "copy"}) /\ Spend("gaps") /\ Dequeue(j, i) /\ Take(i, "gap", "gap")
-
-ReceiveEvent(i) ==
-    \E event \in events :
-        /\ event.to = i
-        /\ events' = events \ {event}
-        /\ Take(i, KindOfEvent, event.cause)
-        /\ UNCHANGED <<links, fuel>>
+Lose(j, i) == IsNext(j, i, {"key", "copy"}) /\ Spend("gaps") /\ Dequeue(j, i) /\ Take(i, "gap")
 
 Answer(j, i) ==
     /\ IsNext(j, i, {"call"}) /\ caches[i].repairs = {} /\ Dequeue(j, i)
@@ -215,24 +195,23 @@ EndRepair(i) ==
     /\ UNCHANGED <<source, fuel, history>>
 
 IsConfirmed(i) ==
-    /\ HasChannels \/ events = {}
-    /\ \A j \in Instances \ {i} : links[j][i] = <<>> /\ (IsRemoverPrompt => caches[j].change.stage # "removed")
+    \A j \in Instances \ {i} : links[j][i] = <<>> /\ (IsRemoverPrompt => caches[j].change.stage # "removed")
 
 Forget(i) ==
     /\ IsConfirmed(i) /\ caches[i].recent \ UnderWay(caches[i]) # {}
     /\ Becomes(i, [caches[i] EXCEPT !.recent = @ \cap UnderWay(caches[i])])
-    /\ UNCHANGED <<source, shared, links, events, fuel, history>>
+    /\ UNCHANGED <<source, shared, links, fuel, history>>
 
 Crash(i) ==
     /\ i \notin Removers /\ caches[i].underWay = {} /\ Spend("crashes")
     /\ Becomes(i, [caches[i] EXCEPT !.runs = FALSE, !.load = NoLoad, !.recent = {}, !.repairs = {}])
-    /\ UNCHANGED <<source, shared, links, events, history>>
+    /\ UNCHANGED <<source, shared, links, history>>
 
 Next ==
     \E i \in Instances :
         \/ BeginLoad(i) \/ ReadSource(i) \/ Join(i) \/ EndLoad(i) \/ Land(i)
         \/ Change(i) \/ RemoveShared(i) \/ EndChange(i) \/ RemoveCopiesAndWait(i) \/ Return(i)
-        \/ ReceiveEvent(i) \/ EndRepair(i) \/ Forget(i) \/ Crash(i)
+        \/ EndRepair(i) \/ Forget(i) \/ Crash(i)
         \/ \E j \in Instances : Receive(j, i) \/ Lose(j, i) \/ Answer(j, i)
 
 Spec == Init /\ [][Next]_vars
@@ -246,7 +225,7 @@ IsIdle(i) ==
     /\ caches[i].underWay = {}
     /\ \A j \in Instances : links[j][i] = <<>>
 
-IsQuiet == events = {} /\ (\A i \in Running : IsIdle(i))
+IsQuiet == \A i \in Running : IsIdle(i)
 
 (* `None` is above every value, so an empty level is never old. *)
 MemoriesHave(number) == \A i \in Running : caches[i].memory >= number

@@ -109,9 +109,6 @@ internal interface IMemberContext
         Func<ReadOnlyMemory<byte>, bool>? mayReplace = null
     );
 
-    /// <summary>Publishes an event by gossip.</summary>
-    Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload);
-
     /// <summary>Replaces the editor of a service's tags, and publishes the edited tags.</summary>
     Task EditTagsAsync(TagEditor editor);
 

@@ -7,12 +7,6 @@ internal sealed record TopicUse(string Name)
     /// <summary>Whether the extension publishes, so that its subscribers wait for its confirmations (R20.7).</summary>
     public bool Publishes { get; init; }
 
-    /// <summary>
-    /// Whether the extension also works with members that get no direct messages. Its name may then be left out of the metadata if the tags need the room
-    /// (R20.1).
-    /// </summary>
-    public bool HasFallback { get; init; }
-
     /// <summary>Whether the extension also receives the gossiped events of this name.</summary>
     public bool ReceivesEvents { get; init; }
 }

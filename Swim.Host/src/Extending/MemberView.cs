@@ -73,7 +73,7 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     /// <inheritdoc cref="Life.HasEndedSearch"/>
     public bool HasEndedSearch { get; init; }
 
-    /// <summary>Whether peers can send this member direct messages: it has a TCP port, and its tags leave room for its offer, which lists its topics.</summary>
+    /// <summary>Whether the member can exchange direct messages. The packets of foca carry none.</summary>
     public bool HasChannels { get; init; }
 
     /// <inheritdoc cref="OwnMetadata.OfferRefusal"/>

@@ -19,12 +19,6 @@ internal sealed class MembershipLog(HostedMember member) : Feature
             Release(AddressOf(occurred.Identity));
         }
 
-        // Members that stop together see each other leave before their own leave, which is no reason for a warning.
-        if (occurred.Kind == SwimEventKind.Idle && member.Life.Now.IsStopping)
-        {
-            return;
-        }
-
         if (
             occurred.Kind is SwimEventKind.MemberUp or SwimEventKind.MemberRenamed
             && member.Options.Name is not null

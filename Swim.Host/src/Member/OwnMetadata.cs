@@ -2,8 +2,7 @@ namespace Swim.Host;
 
 /// <summary>R20.1: the tags leave no room for the offer that the member wants to publish.</summary>
 /// <param name="Reason">The limit that is exceeded.</param>
-/// <param name="IsWithdrawn">Whether the member has no offer at all. Otherwise an earlier one still stands.</param>
-internal sealed record OfferRefusal(string Reason, bool IsWithdrawn);
+internal sealed record OfferRefusal(string Reason);
 
 /// <summary>What this member says of itself (R17.1): its name and tags, its keys (R18.3), and the one that it signs with (R18.5).</summary>
 internal sealed class OwnMetadata(HostedMember member)
@@ -81,6 +80,11 @@ internal sealed class OwnMetadata(HostedMember member)
         }
     }
 
+    /// <summary>R20.1: refuses tags that leave no room for the offer with which the member starts.</summary>
+    /// <exception cref="ArgumentException">The offer does not fit beside the tags.</exception>
+    public void RequireRoomFor(MemberOffer offer) =>
+        Encode(_tags, _keys, (offer.WithoutAliases ?? offer).AsStrict(), "Tags");
+
     /// <summary>Publishes the offer now, or as soon as the tags leave room for it.</summary>
     public void SetOffer(MemberOffer offer)
     {
@@ -131,8 +135,7 @@ internal sealed class OwnMetadata(HostedMember member)
         member.Options.Name is not null || tags.Count + keys.Accepted.Count + PublicKey.Length > 0;
 
     /// <summary>
-    /// R20.1: an offer that does not fit beside the tags yields. If its features work without one, it is withdrawn as a whole, because
-    /// the others would take a part of it for all that this member has. Otherwise the earlier offer stays.
+    /// R20.1: if a longer offer does not fit beside the tags, the earlier offer stays. Tags that would displace that offer are refused.
     /// </summary>
     private void Say(Dictionary<string, string> tags, KeyClaim keys, string field = "Tags")
     {
@@ -149,9 +152,9 @@ internal sealed class OwnMetadata(HostedMember member)
         }
         catch (ArgumentException exception) when (offer is not null)
         {
-            offer = offer.IsDispensable ? null : _saidOffer?.WithoutAliases ?? _saidOffer;
+            offer = _saidOffer?.WithoutAliases ?? _saidOffer;
             said = Encode(tags, keys, offer, field);
-            refusal = new OfferRefusal(exception.Message, IsWithdrawn: offer is null);
+            refusal = new OfferRefusal(exception.Message);
         }
 
         var wasRefused = _offerRefusal is not null;
@@ -176,7 +179,7 @@ internal sealed class OwnMetadata(HostedMember member)
         try
         {
             var length = Encode(tags, keys, offer, nameof(tags)).Length;
-            return _doStreamsPass != false || length <= member.Options.Config.MaxPacketSize - PacketOverhead;
+            return !LacksStreams || length <= member.Options.Config.MaxPacketSize - PacketOverhead;
         }
         catch (ArgumentException)
         {

@@ -4,21 +4,17 @@ namespace Swim.Host;
 internal enum NameOwner
 {
     Application,
-
-    /// <summary>A feature of this library that needs channels.</summary>
     Feature,
-
-    /// <summary>A feature that also works with members that announce no message names, as jobs and caches do (R21.7, R22.7).</summary>
-    FeatureWithFallback,
 }
 
 /// <summary>Derives the owner of a name from its prefix. A feature whose names have no such prefix states the owner when it subscribes.</summary>
 internal static class NameOwners
 {
     public static NameOwner Of(string name) =>
-        name.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal) ? NameOwner.FeatureWithFallback
-        : name.StartsWith("swim.", StringComparison.Ordinal) ? NameOwner.Feature
-        : NameOwner.Application;
+        name.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
+        || name.StartsWith("swim.", StringComparison.Ordinal)
+            ? NameOwner.Feature
+            : NameOwner.Application;
 }
 
 /// <summary>

@@ -3,11 +3,8 @@ namespace Swim.Host;
 /// <summary>The errors of messages, each with what the user can do about it.</summary>
 internal static class MessageErrors
 {
-    public static SwimMessageException NoPort() =>
-        new(
-            MessageError.NotSupported,
-            "Messages need the member's TCP port. Leave Streams on, and use Swim's own WireProtocol."
-        );
+    public static SwimMessageException NotSupported() =>
+        new(MessageError.NotSupported, "The packets of foca carry no messages. Use Swim's own WireProtocol.");
 
     public static SwimMessageException UnknownMember(Transmission transmission) =>
         new(
@@ -20,7 +17,7 @@ internal static class MessageErrors
             MessageError.NoReceiver,
             peer.Offer.SpeaksChannels
                 ? $"{peer} has no handler or subscription for '{name}'. Add one there, or check the spelling."
-                : $"{peer} does not receive messages, so '{name}' was not sent. It has no handler or subscription, has Streams off, or runs foca or a release without messages."
+                : $"{peer} does not receive messages, so '{name}' was not sent. It has no handler or subscription."
         );
 
     public static SwimMessageException MemberGone(Peer peer, string what, bool mayHaveBeenHandled = false) =>

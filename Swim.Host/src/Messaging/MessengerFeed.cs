@@ -4,7 +4,8 @@ namespace Swim.Host;
 /// <param name="Identity">The identity of the member.</param>
 /// <param name="Credentials">The member's cluster names and keys.</param>
 /// <param name="ProbePeriod">The member's probe period, from which the duration of gossip is estimated.</param>
-/// <param name="HasPort">Whether the member listens for TCP connections.</param>
+/// <param name="HasMessages">Whether the member's wire protocol carries messages.</param>
+/// <param name="HasTcp">Whether the member may use TCP. Otherwise all its connections use datagrams (R20.14).</param>
 /// <param name="Networks">The addresses that other processes may have (R18.6).</param>
 /// <param name="MaxPacketSize">The longest packet that the member may send as a datagram.</param>
 internal sealed record OwnFacts(
@@ -12,7 +13,8 @@ internal sealed record OwnFacts(
     string? Name,
     Credentials Credentials,
     TimeSpan ProbePeriod,
-    bool HasPort,
+    bool HasMessages,
+    bool HasTcp,
     NetworkSet Networks,
     int MaxPacketSize
 );
@@ -47,11 +49,11 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
             return;
         }
 
-        if (!member.Options.Streams)
+        if (!member.Options.HasMessages)
         {
             Log.DoubtfulSetting(
                 member.Logger,
-                $"This member can neither send nor receive messages. {MessageErrors.NoPort().Message}"
+                $"This member can neither send nor receive messages. {MessageErrors.NotSupported().Message}"
             );
         }
 
@@ -92,11 +94,11 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
     /// Whether the given offer is the one that was published last, or this member publishes no offers at all. Any thread may call this method.
     /// </summary>
     public bool HasPublished(MemberOffer? offer) =>
-        ReferenceEquals(offer, _published) || !member.Options.Streams;
+        ReferenceEquals(offer, _published) || !member.Options.HasMessages;
 
     public override void Tick()
     {
-        if (_undeclared is not { } offer || member.IsDefunct || !member.Options.Streams)
+        if (_undeclared is not { } offer || member.IsDefunct || !member.Options.HasMessages)
         {
             return;
         }
@@ -181,6 +183,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
                 options.Name,
                 credentials,
                 options.Config.ProbePeriod,
+                options.HasMessages,
                 options.Streams,
                 member.Networks,
                 options.Config.MaxPacketSize

@@ -70,10 +70,6 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
         {
             SupportsDatagrams = true,
             IsReplaceableVoter = true,
-            IsDispensable = _capabilities
-                .Concat(messenger.Subscriptions.Inboxes.Keys)
-                .Concat(messenger.Publications.Topics)
-                .All(HasFallback),
         };
         state.Effects.Declare(_offer.WithAliases(_aliasesByTopic.Values.SelectMany(shown => shown.Aliases)));
 
@@ -89,8 +85,4 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
         _aliasesByTopic.FirstOrDefault(shown => shown.Value.Aliases.Contains(name)).Key is { } topic
             ? messenger.Subscriptions.Inboxes.GetValueOrDefault(topic)
             : null;
-
-    private bool HasFallback(string name) =>
-        (messenger.Subscriptions.Inboxes.GetValueOrDefault(name)?.Owner ?? NameOwners.Of(name))
-        == NameOwner.FeatureWithFallback;
 }

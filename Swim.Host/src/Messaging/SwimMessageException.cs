@@ -32,10 +32,7 @@ public enum MessageError
     /// <summary>The handler of the call threw an exception, or called <see cref="SwimMessage.Fail"/>.</summary>
     HandlerFailed,
 
-    /// <summary>
-    /// The local member has no TCP port for messages, because <c>Streams</c> is off or it uses foca's wire
-    /// protocol.
-    /// </summary>
+    /// <summary>The local member uses foca's wire protocol, which carries no messages.</summary>
     NotSupported,
 }
 

@@ -47,9 +47,6 @@ internal sealed class ForeignMember(ISwimCluster cluster, Action ended) : IConte
         Func<ReadOnlyMemory<byte>, bool>? mayReplace
     ) => await cluster.SetStateAsync(key, value).ConfigureAwait(false);
 
-    public async Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
-        await cluster.PublishAsync(name, payload).ConfigureAwait(false);
-
     public void EditMetadata(Action<OwnMetadata> edit) { }
 
     private async Task ReportChangesAsync(AttachedExtensions extensions)

@@ -26,9 +26,6 @@ internal interface IContextMember
     /// <inheritdoc cref="IMemberContext.SetStateAsync"/>
     Task SetStateAsync(string key, ReadOnlyMemory<byte> value, Func<ReadOnlyMemory<byte>, bool>? mayReplace);
 
-    /// <inheritdoc cref="IMemberContext.PublishEventAsync"/>
-    Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload);
-
     /// <summary>Changes the member's own metadata. Does nothing for a cluster that the application has implemented.</summary>
     void EditMetadata(Action<OwnMetadata> edit);
 }

@@ -63,14 +63,6 @@ internal static class MemberChecks
             );
         }
 
-        if (options is { StrictGuarantees: true, Streams: false })
-        {
-            board.Set(
-                ProductionCheck.MixedGuarantees,
-                "This member has StrictGuarantees, but Streams is off, so its jobs have no lease and run on each side of a partition. Turn Streams on."
-            );
-        }
-
         if (options.IsReachable && !board.IsDevelopment)
         {
             CheckDeployment(options, board);

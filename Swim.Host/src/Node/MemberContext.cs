@@ -280,9 +280,6 @@ internal sealed class MemberContext : IMemberContext
         Func<ReadOnlyMemory<byte>, bool>? mayReplace = null
     ) => Request(member => member.SetStateAsync(key, value, mayReplace));
 
-    public Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
-        Request(member => member.PublishEventAsync(name, payload));
-
     public Task EditTagsAsync(TagEditor editor) => Request(_ => TagEditing!(editor));
 
     public void RequestTraits() => _member?.EditMetadata(metadata => metadata.RequestTraits());

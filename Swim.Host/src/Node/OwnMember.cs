@@ -21,7 +21,6 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     {
         var (life, snapshot) = Member.Life.Read();
         var diagnosis = parts.Diagnosis;
-        var refusal = Member.Metadata.OfferRefusal;
 
         return new MemberView(MemberView.PhaseOf(life), snapshot)
         {
@@ -37,8 +36,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             AwaitsSync = parts.Handovers.Joining.AwaitsSync,
             Seeds = Member.Seeds.Known,
             HasEndedSearch = life.HasEndedSearch,
-            HasChannels = Options.Streams && refusal?.IsWithdrawn != true,
-            OfferRefusal = refusal,
+            HasChannels = Options.HasMessages,
+            OfferRefusal = Member.Metadata.OfferRefusal,
             Misconfiguration = diagnosis.Misconfiguration,
         };
     }
@@ -71,13 +70,6 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
                 Member.Writes.UpdateState(key, value);
             }
         }
-    }
-
-    public virtual Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload)
-    {
-        var published = new TaskCompletionSource();
-        post(() => Run(() => Member.Instance.PublishEvent(name, payload, Member.Runtime), published));
-        return published.Task;
     }
 
     public virtual void SendSegment(NodeIdentity to, ChannelSegment segment) =>

@@ -58,6 +58,12 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 Context.StopClock
             );
             _parts = new AssembledMember(options, world, create);
+
+            if (options.HasMessages && messenger.Offer is { } offer)
+            {
+                Member.Metadata.RequireRoomFor(offer);
+            }
+
             FollowProviders(options);
             Stop = Context.Attach(
                 new OwnMember(_parts, _loop.Post, Context.SharedQueue),

@@ -124,7 +124,7 @@ internal static class Bounds
             Require(
                 false,
                 field,
-                $"must take at most {most} bytes with the name, and not {length}. The largest tag is {largest}: shorten or remove it"
+                $"must take at most {most} bytes with the name and the subscriptions, and not {length}. The largest tag is {largest}: shorten or remove it"
             );
         }
 

@@ -297,10 +297,14 @@ public sealed partial record SwimNodeOptions
     /// direct messages and data that is too large for a datagram, and is a fallback where UDP is blocked.
     /// </summary>
     /// <remarks>
-    /// Firewalls must allow TCP on that port too. If this is false or TCP is blocked, membership works over
-    /// UDP alone.
+    /// Firewalls must allow TCP on that port too. If this is false, the member opens no TCP socket. It then
+    /// works as it does where TCP is blocked: messages travel as datagrams, and the member's name, tags and
+    /// subscriptions must stay below 900 bytes together.
     /// </remarks>
     public bool Streams { get; init; } = true;
+
+    /// <summary>Whether the member can exchange direct messages. The packets of foca carry none.</summary>
+    internal bool HasMessages => WireProtocol?.IsFoca != true;
 
     /// <summary>
     /// The limits and timeouts of <see cref="SwimNode.Messenger"/>. With <c>AddSwim</c>, set them through

@@ -46,7 +46,7 @@ internal sealed class MemberPages
     public MemberPages(ISwimCluster cluster, SwimNode? node)
     {
         var options = node?.Options;
-        var messenger = options is { Streams: true } ? (NodeMessenger)node!.Messenger : null;
+        var messenger = options is { HasMessages: true } ? (NodeMessenger)node!.Messenger : null;
         _cluster = cluster;
         _isInsider = options?.IsInsider;
         _calls = new PageCalls(cluster, messenger);

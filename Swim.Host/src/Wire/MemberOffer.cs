@@ -34,9 +34,6 @@ internal sealed record MemberOffer(
     public static MemberOffer None { get; } =
         new(FrozenSet<string>.Empty, FrozenDictionary<string, uint>.Empty, FrozenSet<string>.Empty);
 
-    /// <summary>Whether all names in the offer belong to features that also work without an offer. This flag is not part of the tag.</summary>
-    public bool IsDispensable { get; init; }
-
     /// <summary>R20.14: whether the member accepts message connections over datagrams.</summary>
     public bool SupportsDatagrams { get; init; }
 

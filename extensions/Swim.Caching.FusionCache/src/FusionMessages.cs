@@ -42,7 +42,7 @@ internal static class FusionMessages
     public static bool IsFill(in Removal removal) =>
         removal.Detail.Length > HeaderSize && removal.Detail.Span[^1] == FillWatch.Mark;
 
-    /// <summary>Returns null if the removal has no detail that FusionCache would accept, as when it came as an event.</summary>
+    /// <summary>Returns null if the removal has no detail that FusionCache would accept.</summary>
     public static BackplaneMessage? Read(in Removal removal)
     {
         var detail = removal.Detail.Span;

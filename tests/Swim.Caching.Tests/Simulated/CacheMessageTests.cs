@@ -116,24 +116,6 @@ public sealed class CacheMessageTests : CacheTest
         );
 
     [Theory]
-    [InlineData(1_000, 1_000)]
-    [InlineData(100_000, null)]
-    public void A_burst_is_one_event_and_one_that_does_not_fit_asks_to_clear(int keys, int? sent)
-    {
-        var outbox = new EventOutbox();
-
-        for (var count = 0; count < 2 * keys; count++)
-        {
-            outbox.Add(Removal.OfKey($"größe:{count % keys}"));
-        }
-
-        Assert.Equal(sent, EventOutbox.Read(outbox.Drain())?.Count);
-        outbox.Add(Removal.OfTag("*"));
-        Assert.Equal("0101012A", Convert.ToHexString(outbox.Drain()!));
-        Assert.Null(outbox.Drain());
-    }
-
-    [Theory]
     [InlineData(60_000, false)]
     [InlineData(140_000, true)]
     public void A_load_is_outdated_by_its_own_key_or_tag_and_by_more_removals_than_are_remembered(

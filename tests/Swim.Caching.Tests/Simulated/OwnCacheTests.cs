@@ -182,7 +182,7 @@ public sealed class OwnCacheTests : CacheTest
     }
 
     [Fact]
-    public void R21_8_A_text_reaches_an_instance_without_channels()
+    public void R21_8_A_text_reaches_an_instance_with_Streams_off()
     {
         var writer = Start();
         Watch(Form(1, VirtualCluster.Defaults with { Streams = false })[1]);

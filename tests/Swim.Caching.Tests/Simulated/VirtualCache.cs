@@ -48,10 +48,6 @@ internal sealed class VirtualCache : ILocalCache
     /// <summary>The age of the last confirmation that the backplane has reported to the cache.</summary>
     public TimeSpan? ConfirmedAge { get; private set; }
 
-    /// <summary>The events that this instance has published.</summary>
-    public IEnumerable<ClusterEvent> SentEvents =>
-        Process.Published.Where(one => one.Name == Topic && one.Publisher == Snapshot.Identity);
-
     public bool IsStopping => Process.IsStopping;
 
     public bool IsAvailable => Process.IsAvailable;
@@ -60,8 +56,7 @@ internal sealed class VirtualCache : ILocalCache
 
     public SwimSnapshot<NodeIdentity> Snapshot => Process.Parts.Member.Snapshot;
 
-    public IReadOnlyList<NodeIdentity> Others =>
-        Process.Context.View.HasChannels ? Backplane.Driver.Topic.Receivers : [];
+    public IReadOnlyList<NodeIdentity> Others => Backplane.Driver.Topic.Receivers;
 
     public static void Prepare(VirtualMachine machine) =>
         machine.Options = machine.Options with

@@ -111,7 +111,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
         return Running;
     }
 
-    /// <summary>No segment leaves, so channels need TCP, as those of release 698 do.</summary>
+    /// <summary>No segment leaves, so channels need TCP.</summary>
     public void NeedTcp() => CarriesSegment = (_, _) => false;
 
     public void Split(params VirtualMachine[] side) =>

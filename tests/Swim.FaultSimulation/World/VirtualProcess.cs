@@ -124,9 +124,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     public bool IsRunning => !_isKilled && !Member.IsStopped;
 
-    /// <summary>While true, the store of events is full for extensions.</summary>
-    public bool AreEventsRefused { get; set; }
-
     /// <summary>While true, the process has no free file descriptor, so it can open no socket and no file.</summary>
     public bool LacksDescriptors { get; set; }
 
@@ -388,10 +385,5 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
                 base.SendSegment(to, segment);
             }
         }
-
-        public override Task PublishEventAsync(string name, ReadOnlyMemory<byte> payload) =>
-            process.AreEventsRefused
-                ? Task.FromException(new SwimException(SwimError.NoRoom, "There is no room."))
-                : base.PublishEventAsync(name, payload);
     }
 }

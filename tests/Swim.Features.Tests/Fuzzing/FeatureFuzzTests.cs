@@ -130,10 +130,6 @@ public sealed class FeatureFuzzTests
 
             _ = first.RemoveAndWait($"key {round}");
             _ = healthy[0].RemoveAndWait($"key {round}");
-            _ = first.Process.Context.PublishEventAsync(
-                VirtualCache.Topic,
-                Damage.OfAny([ValidInputs.CacheEvent], cluster.Random)
-            );
             cluster.Run(0.5);
             faulty.Repeat(20);
         }

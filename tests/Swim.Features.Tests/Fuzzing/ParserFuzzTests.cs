@@ -70,7 +70,6 @@ public sealed class ParserFuzzTests
             bytes => KeyList.Of(ValidInputs.TextOf(bytes).Split(' ')).Sorted
         ),
         ["cache batch"] = ([ValidInputs.CacheBatch], bytes => CacheMessages.ReadBatch(bytes, out _)),
-        ["cache event"] = ([ValidInputs.CacheEvent], bytes => EventOutbox.Read(bytes)),
         ["catch-up"] = (
             [CacheMessages.Write(new(TimeSpan.FromSeconds(3), new HashSet<string> { "a", "b" }))],
             bytes => CacheMessages.ReadCatchUp(bytes)

@@ -92,17 +92,6 @@ internal static class ValidInputs
         }
     }
 
-    public static byte[] CacheEvent
-    {
-        get
-        {
-            var outbox = new EventOutbox();
-            outbox.Add(Removal.OfKey("key"));
-            outbox.Add(Removal.OfTag("tag"));
-            return outbox.Drain()!;
-        }
-    }
-
     public static byte[][] PresenceFrames =>
         Array.ConvertAll<PresenceFrame, byte[]>(
             [

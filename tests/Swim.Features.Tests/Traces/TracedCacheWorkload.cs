@@ -105,9 +105,6 @@ internal sealed class TracedCacheWorkload : Workload
 
     public override void Attach(VirtualProcess process)
     {
-        // R21.7: removals also travel as events once messages have been stuck for 15 seconds, but the trace has no step for an event.
-        process.AreEventsRefused = true;
-
         if (NextHasCache)
         {
             _caches[process] = new VirtualCache(process, _options);

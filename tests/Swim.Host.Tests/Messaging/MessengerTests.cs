@@ -259,9 +259,12 @@ public sealed class MessengerTests : NodeTests
     }
 
     [Fact]
-    public async Task A_subscription_without_a_port_says_that_it_cannot_get_ready()
+    public async Task A_subscription_with_the_packets_of_foca_says_that_it_cannot_get_ready()
     {
-        using var subscription = Cluster.Start(Options with { Streams = false }).Messenger.Subscribe("topic");
+        var foca = Foca.FocaProtocol.ForNodes(Foca.FocaFormat.Postcard);
+        using var subscription = Cluster
+            .Start(Options with { WireProtocol = foca })
+            .Messenger.Subscribe("topic");
         var failure = await Assert.ThrowsAsync<SwimMessageException>(() =>
             subscription.WaitUntilReadyAsync(Deadline.Token)
         );

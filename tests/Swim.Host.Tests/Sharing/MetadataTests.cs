@@ -68,7 +68,10 @@ public sealed class MetadataTests : NodeTests
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", long64 + "x")), Deadline.Token)
         );
-        Assert.Contains("tags must take at most 65536 bytes with the name, and not 65537", refused.Message);
+        Assert.Contains(
+            "tags must take at most 65536 bytes with the name and the subscriptions, and not 65537",
+            refused.Message
+        );
     }
 
     [Fact]
@@ -83,7 +86,10 @@ public sealed class MetadataTests : NodeTests
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest + "x")), Deadline.Token)
         );
-        Assert.Contains("tags must take at most 64498 bytes with the name, and not 64499", refused.Message);
+        Assert.Contains(
+            "tags must take at most 64498 bytes with the name and the subscriptions, and not 64499",
+            refused.Message
+        );
 
         await nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest)), Deadline.Token);
         var next = await nodes[0].Keys.RotateAsync(cancellationToken: Deadline.Token);

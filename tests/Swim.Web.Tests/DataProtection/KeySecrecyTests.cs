@@ -59,7 +59,7 @@ public sealed class KeySecrecyTests
     public void Keys_travel_only_encrypted_or_within_the_machine(
         bool hasKeys,
         SwimEncryption encryption,
-        bool hasStreams,
+        bool hasMessages,
         string bound,
         string advertised,
         string peer,
@@ -69,7 +69,7 @@ public sealed class KeySecrecyTests
         var rule = new TransportRule(
             hasKeys,
             encryption,
-            hasStreams,
+            hasMessages,
             IPAddress.Parse(bound),
             IPAddress.Parse(advertised)
         );

@@ -56,7 +56,7 @@ public sealed class HubMistakeTests : HubFarm
     }
 
     [Fact]
-    public async Task A_member_without_a_TCP_port_logs_an_error_and_serves_its_own_clients()
+    public async Task A_member_with_Streams_off_serves_its_clients_without_a_warning()
     {
         var server = Own(
             new HubServer(signalR =>
@@ -70,7 +70,7 @@ public sealed class HubMistakeTests : HubFarm
         await server.Clients.All.SendAsync("Text", "hello", Deadline.Token);
 
         await client.ExpectAsync("hello");
-        Assert.Equal(209, Assert.Single(server.Warnings).Id.Id);
+        Assert.Empty(server.Warnings);
     }
 
     [Fact]

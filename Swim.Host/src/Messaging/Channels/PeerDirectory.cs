@@ -12,15 +12,6 @@ internal sealed class Peer(NodeIdentity identity)
     public MemberOffer Offer { get; set; } = MemberOffer.None;
     public bool HasKeys { get; set; }
 
-    /// <summary>
-    /// Whether the peer has ever announced an offer, the list of its message names. If it has no offer now, its tags have filled its metadata, and it
-    /// still answers calls.
-    /// </summary>
-    public bool HadOffer { get; set; }
-
-    /// <summary>Whether an offer of the peer has said that it understands segments, which carry a connection in datagrams (R20.14).</summary>
-    public bool SupportsDatagrams { get; set; }
-
     /// <summary>Whether datagrams are better than TCP, because the path to the peer loses long packets (R16.11).</summary>
     public bool AvoidsTcp { get; set; }
 
@@ -67,8 +58,6 @@ internal sealed class PeerDirectory
             _subscribers.Move(peer, peer.Offer.Subscriptions.Keys, offer.Subscriptions.Keys);
             _publishers.Move(peer, peer.Offer.Publications, offer.Publications);
             peer.Offer = offer;
-            peer.HadOffer |= offer.SpeaksChannels;
-            peer.SupportsDatagrams |= offer.SupportsDatagrams;
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>Decides when a channel connects (R20.2), and moves it to datagrams while TCP does not pass or loses long packets (R20.14).</summary>
+/// <summary>Decides when a channel connects (R20.2), and uses datagrams while TCP is off, does not pass or loses long packets (R20.14).</summary>
 internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 {
     /// <summary>The number of trials. A trial is a second connection that a channel attempts over the other carrier, TCP or datagrams.</summary>
@@ -12,7 +12,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     /// <summary>Handles a segment, one datagram of a connection, whose envelope has been verified.</summary>
     public void Received(ChannelSegment segment)
     {
-        if (state.IsClosed || state.Own is not { HasPort: true })
+        if (state.IsClosed || state.Own is not { HasMessages: true })
         {
             return;
         }
@@ -53,8 +53,12 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
     public void DialIfNeeded(PeerChannel channel)
     {
-        DialTcpIfNeeded(channel);
-        TryOtherCarrier(channel);
+        DialFirstCarrier(channel);
+
+        if (state.Own is { HasTcp: true })
+        {
+            TryOtherCarrier(channel);
+        }
     }
 
     /// <summary>Records whether to avoid TCP to a member, because the path loses long packets while datagrams pass (R16.11).</summary>
@@ -150,7 +154,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     private bool WantsConnection(PeerChannel channel) =>
         channel.NeedsConnection || messenger.Evidence.IsClosureUnexplained(channel);
 
-    private void DialTcpIfNeeded(PeerChannel channel)
+    private void DialFirstCarrier(PeerChannel channel)
     {
         // Only active members are dialled, so that a stranger cannot make this member connect to a victim.
         if (
@@ -179,7 +183,15 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         var connection = new ChannelConnection(isOwn: true, state.Now) { Channel = channel };
         channel.Attach(connection);
         messenger.Connections.Track(connection);
-        connection.Socket = state.Effects.Connect(connection, channel.Peer.Identity);
+        Connect(connection, overTcp: state.Own!.HasTcp);
+    }
+
+    private void Connect(ChannelConnection connection, bool overTcp)
+    {
+        var peer = connection.Channel!.Peer.Identity;
+        connection.Socket = overTcp
+            ? state.Effects.Connect(connection, peer)
+            : new DatagramSocket(Port, connection, state.Own!, peer, ChannelSegment.DrawNumber());
     }
 
     /// <summary>
@@ -191,8 +203,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         var hasWorseCarrier = channel.IsConnected && !IsPreferred(channel.Connection!);
         var triesTcp = hasWorseCarrier && !channel.Peer.AvoidsTcp && !state.IsStopping;
         var triesDatagrams =
-            channel.Peer.SupportsDatagrams
-            && (
+            (
                 channel.Connection is null or { Stage: ConnectionStage.Greeting }
                 || (hasWorseCarrier && channel.Peer.AvoidsTcp)
             )
@@ -217,13 +228,10 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         }
 
         var trial = new ChannelConnection(isOwn: true, state.Now) { Channel = channel };
-        var peer = channel.Peer.Identity;
         channel.Dials.BeginTrial(trial, triesTcp, state.Now);
         Trials++;
         messenger.Connections.Track(trial);
-        trial.Socket = triesTcp
-            ? state.Effects.Connect(trial, peer)
-            : new DatagramSocket(Port, trial, state.Own!, peer, ChannelSegment.DrawNumber());
+        Connect(trial, triesTcp);
 
         if (triesTcp && channel.Dials.TryWarnOfDatagrams(state.Now))
         {
@@ -232,7 +240,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
         if (triesTcp && channel.Dials.IsTcpBlocked)
         {
-            state.Effects.NoteTcp(peer, TcpObservation.Blocked);
+            state.Effects.NoteTcp(channel.Peer.Identity, TcpObservation.Blocked);
         }
     }
 }

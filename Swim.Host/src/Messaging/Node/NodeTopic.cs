@@ -14,8 +14,7 @@ internal sealed class NodeTopic : ITopicReader
         _messenger = messenger;
         Name = use.Name;
         messenger.Activate();
-        var owner = use.HasFallback ? NameOwner.FeatureWithFallback : NameOwner.Feature;
-        _subscription = new NodeSubscription(messenger, Name, owner, wake);
+        _subscription = new NodeSubscription(messenger, Name, NameOwner.Feature, wake);
 
         if (use.Publishes)
         {

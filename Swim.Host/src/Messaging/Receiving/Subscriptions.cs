@@ -302,9 +302,11 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
 
     private void CheckReady(Inbox inbox)
     {
-        if (state.Own is { HasPort: false })
+        if (state.Own is { HasMessages: false })
         {
-            inbox.Subscribers.ForEach(subscriber => subscriber.Ready.TrySetResult(MessageErrors.NoPort()));
+            inbox.Subscribers.ForEach(subscriber =>
+                subscriber.Ready.TrySetResult(MessageErrors.NotSupported())
+            );
         }
         else if (
             state.HasJoined

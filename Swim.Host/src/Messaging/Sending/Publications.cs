@@ -125,7 +125,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         if (
             !ChannelTable.IsPresent(peer)
             || peer.Channel?.HasSaidFarewell == true
-            || state.Own is { HasPort: false }
+            || state.Own is { HasMessages: false }
             || state.IsClosed
         )
         {

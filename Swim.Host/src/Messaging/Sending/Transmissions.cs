@@ -155,9 +155,9 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
     /// <summary>Hands a transmission to its receivers, or fails it. Returns false if the transmission must wait until more is known of the cluster.</summary>
     private bool TryRoute(Transmission transmission)
     {
-        if (state.Own is { HasPort: false })
+        if (state.Own is { HasMessages: false })
         {
-            End(transmission, MessageErrors.NoPort());
+            End(transmission, MessageErrors.NotSupported());
             return true;
         }
 
@@ -174,7 +174,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
 
         var peer = FindReceiver(transmission.Target, transmission.Name);
 
-        if (peer is not null && ChannelTable.IsPresent(peer) && Accepts(peer, transmission))
+        if (peer is not null && ChannelTable.IsPresent(peer) && Receives(peer, transmission.Name))
         {
             SendTo(peer, transmission);
             return true;
@@ -197,14 +197,6 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
         );
         return true;
     }
-
-    /// <summary>
-    /// Whether a transmission may be sent to a peer. R20.1: the call of a feature also goes to a peer that has withdrawn its offer, because the
-    /// holder of a lease would lose its quorum if it could not ask such a voter.
-    /// </summary>
-    private static bool Accepts(Peer peer, Transmission transmission) =>
-        Receives(peer, transmission.Name)
-        || (transmission.Allowance.IsOfFeature && peer is { HadOffer: true, Offer.SpeaksChannels: false });
 
     private Peer? FindReceiver(MessageTarget target, string name) =>
         target.Name is null

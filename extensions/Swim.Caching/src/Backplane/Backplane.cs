@@ -28,12 +28,7 @@ internal sealed class Backplane
         Clock = member.Clock;
         Logger = member.CreateLogger(logger);
         Fills = new FillWatch(Clock, Logger, topic);
-        var use = new TopicUse(topic)
-        {
-            Publishes = true,
-            HasFallback = true,
-            ReceivesEvents = true,
-        };
+        var use = new TopicUse(topic) { Publishes = true, ReceivesEvents = true };
         Driver = member.Attach(effects => new CacheKeeper(effects, options, Logger), use);
         _keeper = Driver.Shared;
         _trust = _keeper.Memory.Trust;

@@ -14,25 +14,16 @@ internal sealed class CacheInstances(IExtensionEffects effects)
     /// <summary>The member's current snapshot. The member must have started.</summary>
     public SwimSnapshot<NodeIdentity> Snapshot => effects.View.Snapshot!;
 
-    /// <summary>Whether the member can exchange direct messages. Otherwise all removals travel as events.</summary>
-    public bool HasChannels => effects.View.HasChannels;
-
-    /// <summary>
-    /// How long the topic's subscription has been without confirmation that all messages have arrived. Without direct messages, the value is zero once the
-    /// member has joined and has the tags of the others.
-    /// </summary>
-    public TimeSpan UnconfirmedTime =>
-        HasChannels ? effects.Topic.UnconfirmedTime
-        : effects.View.Phase >= MemberPhase.Joined ? TimeSpan.Zero
-        : TimeSpan.MaxValue;
+    /// <summary>How long the topic's subscription has been without confirmation that all messages have arrived.</summary>
+    public TimeSpan UnconfirmedTime => effects.Topic.UnconfirmedTime;
 
     /// <summary>The other members that messages of the topic reach.</summary>
-    public IReadOnlyList<NodeIdentity> Receivers => HasChannels ? effects.Topic.Receivers : [];
+    public IReadOnlyList<NodeIdentity> Receivers => effects.Topic.Receivers;
 
     /// <summary>The other instances that messages reach. A member that only listens to the topic is left out, because it answers no call.</summary>
     public List<NodeIdentity> Others => [.. Receivers.Where(other => HasCache(Snapshot.GetMetadata(other)))];
 
-    public bool HasCache(MemberMetadata member) => member.Tags.ContainsKey(effects.Topic.Name);
+    private bool HasCache(MemberMetadata member) => member.Tags.ContainsKey(effects.Topic.Name);
 
     public bool IsOwn(NodeIdentity sender) => sender == Snapshot.Identity;
 }

@@ -8,7 +8,7 @@ namespace Swim.Caching;
 /// the memory (the in-process level) can be trusted to hold no removed value, and sees that this instance's last removals arrive.
 /// <para>
 /// <b>Removals.</b> <see cref="RemovalSender"/> publishes those of this instance, and <see cref="RemovalReceiver"/> applies those of the others
-/// to the <see cref="TrustedMemory"/>. <see cref="EventTransport"/> does both for instances without direct messages. <see cref="CatchUp"/>
+/// to the <see cref="TrustedMemory"/>. <see cref="CatchUp"/>
 /// fetches the removals that were not sent here, and <see cref="RemovalRelay"/> answers such requests from its journal.
 /// <see cref="InstanceWaits"/> has the callers that wait until the others have applied a removal.
 /// </para>
@@ -30,8 +30,8 @@ namespace Swim.Caching;
 /// <para><b>Invariants.</b></para>
 /// <list type="bullet">
 /// <item>The confirmed time never goes back. Entries expire by themselves unless that time or a clearing follows within MaxStaleTime (R21.2).</item>
-/// <item>A step accepts no confirmation of the others before the sender is ready, after the member has left, during a catch-up, while events may have been
-/// missed, or during an absence that the witness does not cover (R21.3, R24.4).</item>
+/// <item>A step accepts no confirmation of the others before the sender is ready, after the member has left, during a catch-up,
+/// or during an absence that the witness does not cover (R21.3, R24.4).</item>
 /// <item>While a catch-up is due, a confirmation of the others counts only once that catch-up has succeeded (R21.4).</item>
 /// </list>
 /// </summary>
@@ -44,7 +44,6 @@ internal sealed class CacheKeeper : Extension
     private readonly WitnessCover _cover;
     private readonly CatchUp _catchUp;
     private readonly RemovalRelay _relay;
-    private readonly EventTransport _events;
     private readonly InstanceWaits _waits;
     private readonly RemovalReceiver _receiver;
     private readonly TrustReport _report;
@@ -75,10 +74,9 @@ internal sealed class CacheKeeper : Extension
         _cover = new WitnessCover(effects, options, _absences, Memory);
         _catchUp = new CatchUp(effects, _instances, Memory, _cover.AskWhoIsAbsent, CaughtUp);
         _relay = new RemovalRelay(effects, _instances, Trust, options);
-        _events = new EventTransport(effects, _instances, Memory, _absences, options, logger);
-        Sender = new RemovalSender(effects, Memory, _events, logger);
+        Sender = new RemovalSender(effects, Memory, logger);
         _waits = new InstanceWaits(effects, _instances, Sender, options, logger);
-        _receiver = new RemovalReceiver(effects, Memory, _absences, _catchUp, _relay, _events, _waits);
+        _receiver = new RemovalReceiver(effects, Memory, _absences, _catchUp, _relay, _waits);
         _report = new TrustReport(effects, Memory, _absences, options, WhyUnconfirmed, logger);
     }
 
@@ -91,8 +89,7 @@ internal sealed class CacheKeeper : Extension
     /// instances know each other. Otherwise its removals would be lost, or the others would have to assume a loss.
     /// </summary>
     public override bool HasUnfinishedWork =>
-        View.Phase != MemberPhase.Left
-        && (IsAwaitingOthers || _events.HasUnpublished || !_confirmedAtExit.IsCompleted);
+        View.Phase != MemberPhase.Left && (IsAwaitingOthers || !_confirmedAtExit.IsCompleted);
 
     /// <summary>Unlimited at a process exit, because the member first joins, and then waits for the confirmations.</summary>
     public override TimeSpan? FinishTime => _ending == Ending.Exit ? Timeout.InfiniteTimeSpan : null;
@@ -154,8 +151,6 @@ internal sealed class CacheKeeper : Extension
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
-        _events.OnMembersChanged(members);
-
         // R21.5: a newcomer's removals do not wait for a member that has left, so that member must know at once.
         var hasLeft = View.Snapshot is { HasLeft: true };
 
@@ -177,10 +172,9 @@ internal sealed class CacheKeeper : Extension
         }
 
         Effects.WakeAt(_stepAt);
-        _events.Publish();
     }
 
-    public override void Received(ClusterEvent received) => _events.Receive(received);
+    public override void Received(ClusterEvent received) => _receiver.Receive(received);
 
     public override void Received(SwimMessage message)
     {
@@ -195,7 +189,6 @@ internal sealed class CacheKeeper : Extension
     public override void Finish(Ending ending)
     {
         _ending = ending;
-        _events.Hurry();
 
         if (ending == Ending.Exit && Sender.HasSent)
         {
@@ -203,10 +196,10 @@ internal sealed class CacheKeeper : Extension
         }
     }
 
-    /// <summary>Warns if the member has not joined or, without channels, lacks the others' tags. After the member has left, that no longer shows.</summary>
+    /// <summary>Warns if the member has not joined. After the member has left, that no longer shows.</summary>
     public override void RanOutOfTime()
     {
-        if (Sender.HasSent && (View.IsSeeking || !(_instances.HasChannels || Sender.IsReady)))
+        if (Sender.HasSent && View.IsSeeking)
         {
             WarnOfLoss("it has not joined the cluster");
         }
@@ -254,7 +247,7 @@ internal sealed class CacheKeeper : Extension
         }
 
         _cover.Step(isStalled: Sender.IsReady && _instances.UnconfirmedTime > CacheInstances.StallTime);
-        int CountPresent() => _instances.Others.Count + _events.PeerCount + 1;
+        int CountPresent() => _instances.Others.Count + 1;
 
         if (!_absences.IsIdle && _absences.Review(snapshot, CountPresent, _cover))
         {
@@ -263,15 +256,7 @@ internal sealed class CacheKeeper : Extension
         }
 
         var unconfirmed = _instances.UnconfirmedTime;
-
-        // The topic may have become ready since the view was read, whose snapshot would then lack the instances that need events.
-        if (!Sender.IsReady && unconfirmed != TimeSpan.MaxValue && View.Phase >= MemberPhase.Joined)
-        {
-            Sender.IsReady = true;
-            _events.ClassifyAll();
-        }
-
-        _events.Step(unconfirmed, Sender.IsReady);
+        Sender.IsReady |= unconfirmed != TimeSpan.MaxValue && View.Phase >= MemberPhase.Joined;
         OnConfirmation(unconfirmed);
         PublishTrust();
         ReportTrust();
@@ -311,18 +296,12 @@ internal sealed class CacheKeeper : Extension
             return;
         }
 
-        if (
-            !Sender.IsReady
-            || _catchUp.IsUnderWay
-            || _catchUp.IsPremature
-            || _events.IsInDoubt
-            || MayMissInstances
-        )
+        if (!Sender.IsReady || _catchUp.IsUnderWay || _catchUp.IsPremature || MayMissInstances)
         {
             return;
         }
 
-        if (Trust.TimeOf(_events.Limit(unconfirmed)) is not { } time)
+        if (Trust.TimeOf(unconfirmed) is not { } time)
         {
             return;
         }
@@ -343,7 +322,6 @@ internal sealed class CacheKeeper : Extension
 
     private void CaughtUp(long time)
     {
-        _events.CaughtUp(time);
         Memory.Confirm(time);
         ReportTrust();
     }
@@ -362,7 +340,6 @@ internal sealed class CacheKeeper : Extension
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",
             _ when _catchUp.IsPremature => "the tags of other members have not arrived yet",
             _ when MayBeCutOff => "this instance reaches no other member",
-            _ when _events.IsInDoubt => "removals that travel as events may have been missed",
             { HasLeft: true } when _instances.UnconfirmedTime <= CacheInstances.StallTime =>
                 "its member has left the cluster",
             _ => "another instance has not confirmed its removals in time",

@@ -85,9 +85,7 @@ internal sealed class InstanceWaits(
     private void Ask(List<InstanceWait> waits)
     {
         // This instance also calls itself, so that the wait first sees any queued mark about an instance that is no longer among the others.
-        var others = instances.HasChannels
-            ? [.. instances.Others, instances.Snapshot.Identity]
-            : instances.Others;
+        List<NodeIdentity> others = [.. instances.Others, instances.Snapshot.Identity];
         HashSet<NodeIdentity> open = [.. others];
         waits.ForEach(wait => (wait.Asked, wait.Open) = (others, open));
         _calls += others.Count;

@@ -19,7 +19,7 @@ internal enum RemovalKind : byte
 /// <summary>Something that one instance removes from its cache, and that all others must remove from their memory.</summary>
 /// <param name="Kind">What the removal applies to.</param>
 /// <param name="Name">The key or the tag.</param>
-/// <param name="Detail">At most 65,535 bytes that only the cache reads. They are lost when the removal travels as an event.</param>
+/// <param name="Detail">At most 65,535 bytes that only the cache reads.</param>
 internal readonly record struct Removal(RemovalKind Kind, string Name, ReadOnlyMemory<byte> Detail = default)
 {
     public static Removal All { get; } = new(RemovalKind.All, "");

@@ -12,7 +12,6 @@ internal sealed class RemovalReceiver(
     Absences absences,
     CatchUp catchUp,
     RemovalRelay relay,
-    EventTransport events,
     InstanceWaits waits
 )
 {
@@ -29,6 +28,15 @@ internal sealed class RemovalReceiver(
         else
         {
             ReceiveMark(message);
+        }
+    }
+
+    /// <summary>R21.7: clears the memory for an event with the cache's name, which an operator publishes.</summary>
+    public void Receive(ClusterEvent request)
+    {
+        if (!request.IsGap)
+        {
+            memory.Clear(ClearReason.Requested, $"{NameOf(request.Publisher)} asked for that");
         }
     }
 
@@ -111,7 +119,6 @@ internal sealed class RemovalReceiver(
         {
             waits.StopWaitingFor(sender);
             absences.Remove(sender, mark.HasSenderSaidFarewell);
-            events.Ended(sender);
             relay.SenderEnded(sender);
 
             // A farewell says nothing of the time before the sender knew this instance.

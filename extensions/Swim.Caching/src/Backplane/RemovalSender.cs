@@ -5,12 +5,7 @@ using Swim.Host;
 namespace Swim.Caching;
 
 /// <summary>Sends the removals of this instance (R21.1). Any thread may send, without the keeper's lock. Only a failure takes that lock.</summary>
-internal sealed class RemovalSender(
-    IExtensionEffects effects,
-    TrustedMemory memory,
-    EventTransport events,
-    ILogger logger
-)
+internal sealed class RemovalSender(IExtensionEffects effects, TrustedMemory memory, ILogger logger)
 {
     // Callers wait only while more bytes than this are queued, so a paused instance does not delay requests, and a bulk removal still loses nothing.
     private const long MaxUnacceptedBytes = 8 * 1024 * 1024;
@@ -114,7 +109,6 @@ internal sealed class RemovalSender(
     private Task? Publish(ReadOnlySpan<Removal> removals)
     {
         Task? lastWait = null;
-        events.Add(removals);
 
         while (!removals.IsEmpty)
         {
@@ -138,10 +132,6 @@ internal sealed class RemovalSender(
         try
         {
             await publishing.ConfigureAwait(false);
-        }
-        catch (SwimMessageException exception) when (exception.Error == MessageError.NotSupported)
-        {
-            // Without channels, the removals travel as events.
         }
         catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
         {

@@ -111,7 +111,7 @@ internal sealed class MemberJobs(IMemberContext member)
         }
     }
 
-    private static TopicUse UseOf(string name) => new(name) { HasFallback = true };
+    private static TopicUse UseOf(string name) => new(name);
 
     private static string? Refusal(Action addName)
     {

@@ -16,7 +16,7 @@ internal sealed class MemberLeases(IMemberContext member)
     {
         lock (_lock)
         {
-            var topic = new TopicUse(LeaseKeeper.TopicName) { HasFallback = true };
+            var topic = new TopicUse(LeaseKeeper.TopicName);
             _keeper ??= member.Attach(effects => new LeaseKeeper(effects), topic, clock);
             using var scope = _keeper.Enter();
             return new Lease(_keeper, scope.Extension.Open(settings));

@@ -177,7 +177,7 @@ internal sealed class KeyRingExtension(
         var rule = new TransportRule(
             options.HasKeys,
             options.Encryption,
-            options.Streams,
+            options.HasMessages,
             bound.Address,
             advertised.Address
         );

@@ -6,21 +6,21 @@ namespace Swim.Web.DataProtection;
 /// <summary>Decides where keys may travel: over encrypted channels, or within this machine.</summary>
 /// <param name="HasKeys">Whether the member has keys of the cluster.</param>
 /// <param name="Encryption">How the member uses the cluster's keys.</param>
-/// <param name="HasStreams">Whether the member has a TCP port.</param>
+/// <param name="HasMessages">Whether the member's wire protocol carries messages.</param>
 /// <param name="Bound">The address at which the member listens.</param>
 /// <param name="Advertised">The address at which others reach it, which may be that of a proxy.</param>
 internal sealed record TransportRule(
     bool HasKeys,
     SwimEncryption Encryption,
-    bool HasStreams,
+    bool HasMessages,
     IPAddress Bound,
     IPAddress Advertised
 )
 {
     /// <summary>Why this member must not start; null if it may.</summary>
     public string? Refusal =>
-        !HasStreams
-            ? "PersistKeysToSwim sends the Data Protection keys over the member's TCP port, but Streams is off. Turn Streams on."
+        !HasMessages
+            ? "PersistKeysToSwim sends the Data Protection keys as messages, which the packets of foca do not carry. Use Swim's own WireProtocol."
         : IsEncrypted || (IPAddress.IsLoopback(Bound) && IPAddress.IsLoopback(Advertised)) ? null
         : HasKeys
             ? "PersistKeysToSwim would send the Data Protection keys unencrypted, because Encryption is Accepted. Set it to Preferred or Required first."

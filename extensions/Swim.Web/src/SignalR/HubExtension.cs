@@ -94,7 +94,7 @@ internal sealed class HubExtension : Extension
     {
         if (!Start.IsOver && !View.IsSeeking && !View.HasChannels)
         {
-            _telemetry.Failed(MessageErrors.NoPort());
+            _telemetry.Failed(MessageErrors.NotSupported());
             Start.Abandon();
         }
 

@@ -15,6 +15,43 @@ public sealed class DatagramTests : ChannelTest
             return _passes(segment);
         };
 
+    [Fact]
+    public void R20_14_Members_with_Streams_off_call_each_other_at_once_and_never_dial()
+    {
+        var members = Cluster.Form(2, Defaults with { Streams = false });
+        Array.ForEach(
+            members,
+            one => one.Messages.Subscribe(Topic).Handler = call => call.Reply(call.Payload)
+        );
+        Cluster.Run(2);
+
+        var calls = members
+            .Select((one, at) => one.Messages.Ask(members[1 - at].Identity, Topic, Payload(1)))
+            .ToList();
+        Cluster.Within(0.2, () => calls.TrueForAll(call => call.HasEnded));
+        Cluster.Run(40);
+
+        Assert.All(calls, call => Assert.Null(call.Failure));
+        Assert.All(members, one => Assert.Equal((0, 0), (one.Messages.Dials, one.Logged(UsesDatagrams))));
+    }
+
+    [Fact]
+    public void R20_14_A_member_with_Streams_off_exchanges_messages_with_a_member_that_has_TCP()
+    {
+        var with = Cluster.Start();
+        var without = Cluster.Start(Defaults with { Streams = false }, with);
+        var subscriptions = new[] { with, without }.Select(one => one.Messages.Subscribe(Topic)).ToList();
+        Cluster.Run(3);
+
+        with.Messages.Send(without.Identity, Topic, Payload(1));
+        Cluster.Within(3, () => subscriptions[1].Story == "1");
+        Cluster.Run(20);
+        without.Messages.Send(with.Identity, Topic, Payload(2));
+        Cluster.Within(0.2, () => subscriptions[0].Story == "2");
+
+        Assert.Equal(0, without.Messages.Dials);
+    }
+
     [Theory]
     [InlineData(false, 1400, 0)]
     [InlineData(true, 1400, 15)]
@@ -187,25 +224,6 @@ public sealed class DatagramTests : ChannelTest
         Cluster.Run(20);
 
         Assert.Equal(Fate.Rejected, all[0].Messages.Logic.Evidence.FateOf(all[1].Identity));
-    }
-
-    [Fact]
-    public void A_member_whose_offer_lacks_the_word_gets_no_segment()
-    {
-        Cluster.Network.HasStreams = false;
-        var from = Cluster.Form(1)[0];
-        var old = new NodeIdentity(IPEndPoint.Parse("10.0.9.9:7946"), 1);
-        var offer = MemberOffer.Parse($"v1 can=swim:channels sub={Topic}=1")!;
-        from.Messages.AddPublication(Topic);
-        Cluster.Run(1);
-
-        from.Messages.Call(messenger =>
-            messenger.Update(new PeerFacts(old, Standing.Active, new() { Offer = offer }))
-        );
-        Cluster.Run(20);
-
-        Assert.NotEqual(0, from.Messages.Dials);
-        Assert.Empty(_segments);
     }
 
     [Fact]

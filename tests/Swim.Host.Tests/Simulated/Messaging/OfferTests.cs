@@ -12,27 +12,22 @@ public sealed class OfferTests : ChannelTest
         Cluster.Within(3, () => send.HasEnded);
 
         Assert.Equal(MessageError.NoReceiver, ErrorOf(send));
-        Assert.Contains("a release without messages", send.Failure!.Message);
+        Assert.Contains("no handler or subscription", send.Failure!.Message);
         Assert.Equal(0, members[0].Messages.Dials);
     }
 
     [Fact]
-    public void R20_1_A_member_that_has_withdrawn_its_offer_still_gets_the_calls_of_features()
+    public void R20_1_Tags_that_would_displace_the_offer_are_refused()
     {
-        const string Feature = "swim:votes";
-        var members = Cluster.Form(2);
-        members[0].Messages.Subscribe(Feature);
-        members[1].Messages.Subscribe(Feature).Handler = call => call.Reply(call.Payload);
-        Cluster.Within(3, IsOffered);
-        members[1].Tag(("routes", new string('x', SharedItem.MaxLength - 60)));
-        Cluster.Within(10, () => !IsOffered());
+        var member = Cluster.Form(2)[0];
+        member.Messages.Subscribe("swim:votes");
+        Cluster.Run(1);
 
-        var asked = members[0].Messages.Ask(members[1].Identity, Feature, Payload(1));
-        Cluster.Within(3, () => asked.HasEnded);
-
-        Assert.Null(asked.Failure);
-
-        bool IsOffered() => members[0].Member.Snapshot.GetMetadata(members[1].Identity).Offer.SpeaksChannels;
+        member.Do(() =>
+            Assert.Throws<ArgumentException>(() =>
+                member.Member.Metadata.SetTags(new() { ["routes"] = new('x', SharedItem.MaxLength - 60) })
+            )
+        );
     }
 
     [Fact]
@@ -183,23 +178,11 @@ public sealed class OfferTests : ChannelTest
         Assert.Contains("'db'", unknown.Failure!.Message);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void R20_1_A_member_without_streams_or_beside_foca_offers_nothing_and_says_why(bool speaksFoca)
+    [Fact]
+    public void R20_1_A_member_with_the_packets_of_foca_offers_nothing_and_says_why()
     {
-        var members = Cluster.Form(
-            2,
-            speaksFoca
-                ? Defaults with
-                {
-                    WireProtocol = Foca.FocaProtocol.ForNodes(Foca.FocaFormat.Postcard),
-                }
-                : Defaults with
-                {
-                    Streams = false,
-                }
-        );
+        var foca = Foca.FocaProtocol.ForNodes(Foca.FocaFormat.Postcard);
+        var members = Cluster.Form(2, Defaults with { WireProtocol = foca });
         members[0].Messages.Subscribe(Topic);
         var publish = members[0].Messages.Publish(Topic, Payload(1));
         Cluster.Run(5);

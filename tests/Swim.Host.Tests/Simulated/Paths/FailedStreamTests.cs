@@ -11,13 +11,11 @@ public sealed class FailedStreamTests : PathTest
     public void R16_9_A_long_value_arrives_within_seconds_after_TCP_passes(bool isRefused)
     {
         var all = Cluster.Form(2);
-        all[0].SetState("long", new byte[2000]);
-        Cluster.Run(5);
-
-        // The pieces of the value do not pass, so it needs a stream.
-        Cluster.MaxPacketBytes = 600;
-        var next = Cluster.Start(null, all);
+        var next = all[1];
         (next.RejectsTcp, Cluster.Network.HasStreams) = (isRefused, isRefused);
+
+        // After the join, a long value travels only over a stream.
+        all[0].SetState("long", new byte[2000]);
         Cluster.Run(6);
         Assert.False(Has(next, "long"));
 

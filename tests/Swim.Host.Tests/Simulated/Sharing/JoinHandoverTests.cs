@@ -111,11 +111,15 @@ public sealed class JoinHandoverTests
     [Fact]
     public void R17_7_a_member_gives_a_long_value_that_no_path_carries_up_after_AloneAfter_and_names_it()
     {
-        var first = _cluster.Start();
+        // These datagrams are too short for the pieces of a value.
+        var options = Defaults with
+        {
+            Config = Defaults.Config with { MaxPacketSize = 200 },
+        };
+        var first = _cluster.Start(options);
         first.SetState("key", new byte[2000]);
-        _cluster.MaxPacketBytes = 600;
         first.RejectsTcp = true;
-        var second = _cluster.Start(Defaults with { AloneAfter = TimeSpan.FromSeconds(10) }, first);
+        var second = _cluster.Start(options with { AloneAfter = TimeSpan.FromSeconds(10) }, first);
 
         // Short values keep arriving, which is no progress.
         Enumerable.Range(1, 20).ToList().ForEach(at => _cluster.After(at, () => first.SetState($"{at}", 1)));

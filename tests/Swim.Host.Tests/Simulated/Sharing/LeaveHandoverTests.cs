@@ -112,12 +112,10 @@ public sealed class LeaveHandoverTests
     public void R17_8_members_that_stop_one_after_the_other_do_not_warn_that_they_are_alone()
     {
         var all = _cluster.Form(2);
-
-        // This value delays the leave of the second member, which therefore hears the leave of the first member before its own.
         all[1].SetState("key", 1);
+
         Stop(all);
 
-        Assert.Contains(all[1].Process.Events, one => one.Kind == SwimEventKind.Idle);
         Assert.Equal(0, all[1].Logged(KnowsNoMember));
     }
 

@@ -27,7 +27,7 @@ public sealed class VainWaitTests
     }
 
     [Fact]
-    public void R17_7_the_time_in_which_a_source_is_cut_off_does_not_count_as_a_wait_in_vain()
+    public void R17_7_the_time_in_which_a_source_is_silent_does_not_count_as_a_wait_in_vain()
     {
         var old = _cluster.Start(Defaults with { Config = Defaults.Config with { Syncs = false } });
         _cluster.Start(old.Options, old);
@@ -36,9 +36,8 @@ public sealed class VainWaitTests
         var next = _cluster.Start(Patient, old);
         _cluster.Run(5);
 
-        _cluster.Split(next);
+        old.Process.Pause(2.5);
         _cluster.Run(2.5);
-        _cluster.Network.Heal();
 
         Assert.InRange(_cluster.Within(15, () => next.Process.IsReady), 7, 15);
     }

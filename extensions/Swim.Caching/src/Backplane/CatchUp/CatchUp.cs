@@ -125,12 +125,12 @@ internal sealed class CatchUp(
         // Replies overtake the subscription's queue, so a last call to this instance itself waits until the queued marks have been handled.
         void EndIfAnswered()
         {
-            if (answers.Count == others.Count && instances.HasChannels)
+            if (answers.Count == others.Count)
             {
                 var self = instances.Snapshot.Identity;
                 effects.Call(self, CacheMessages.Confirm, Timeout, result => Answered(self, result.Reply));
             }
-            else if (answers.Count >= others.Count)
+            else if (answers.Count > others.Count)
             {
                 EndCatchUp(time, answers);
             }

@@ -1,0 +1,57 @@
+using Swim.Caching;
+
+namespace Swim.Features.Tests.Simulated;
+
+/// <summary>R20.14: with <c>Streams</c> off, the features work as they do with TCP, and their offer fits into a datagram.</summary>
+public sealed class StreamsOffTests
+{
+    private const int ItemNeedsStream = 68;
+
+    [Fact]
+    public void An_instance_with_all_features_and_a_long_name_works_without_TCP()
+    {
+        var cluster = new VirtualCluster();
+        var job = new VirtualJob(cluster, new ClusterJobOptions());
+        var options = VirtualCluster.Defaults with
+        {
+            Keys = [cluster.DrawKey()],
+            Name = new string('n', 63),
+            Streams = false,
+        };
+        List<(VirtualCache Cache, VirtualPresence Presence)> all = [];
+
+        while (cluster.Machines.Count < 3)
+        {
+            var machine = cluster.Add(options, [.. cluster.Machines.Take(1)]);
+            VirtualCache.Prepare(machine);
+            machine.Application = job;
+            machine.Attach = process =>
+            {
+                _ = (
+                    new VirtualHub(process),
+                    new VirtualLimits(process),
+                    new VirtualKeyRing(process, "Shop")
+                );
+                all.Add((new VirtualCache(process, new ClusterCacheOptions()), new VirtualPresence(process)));
+            };
+            machine.Start();
+        }
+
+        cluster.Within(30, () => job.Runners is [_]);
+        cluster.Run(10);
+        all.ForEach(one => one.Cache.Get("price", 1));
+        all[0].Presence.TrackMany(100);
+        all[0].Cache.Memory.Remove("price");
+        cluster.Within(
+            1,
+            () => all.TrueForAll(one => !one.Cache.Has("price") && one.Presence.Count() == 100)
+        );
+
+        job.Runners[0].Crash();
+        cluster.Within(30, () => job.History.Count == 2);
+        Assert.All(
+            cluster.Machines,
+            one => Assert.Equal((0, 0), (one.Messages.Dials, one.Logged(ItemNeedsStream)))
+        );
+    }
+}
