@@ -61,7 +61,9 @@ internal sealed partial class Rooms
         file.Split(Path.DirectorySeparatorChar) switch
         {
             ["Features", var feature, _, ..] => feature,
-            ["Messaging" or "Witness", var layer, _] when HostLayers.Contains(layer) => layer,
+            ["Messaging", var layer, _] when HostLayers.Contains(layer) => layer,
+            ["Database", "Witness", _] => "Witness",
+            ["Database", ..] => "Hosting",
             [var folder, _, ..] => folder,
             _ => ".",
         };
