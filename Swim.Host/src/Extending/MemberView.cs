@@ -30,16 +30,16 @@ internal enum Reach
 {
     Normal = 0,
 
-    /// <inheritdoc cref="Diagnosis.MayBeCutOff"/>
+    /// <inheritdoc cref="MemberReach.MayBeCutOff"/>
     MayBeCutOff = 1,
 
-    /// <inheritdoc cref="Diagnosis.MayBeUnheard"/>
+    /// <inheritdoc cref="MemberReach.MayBeUnheard"/>
     MayBeUnheard = 2,
 
     /// <summary>The member has seeds, and has never reached any of them.</summary>
     SeedsUnanswered = 4,
 
-    /// <summary>The member hears no other member, and their machines refuse its connections.</summary>
+    /// <inheritdoc cref="MemberReach.AreOthersGone"/>
     OthersGone = 8,
 
     /// <inheritdoc cref="SwimSnapshot{TIdentity}.IsCallingRoll"/>

@@ -77,8 +77,8 @@ internal abstract record Finding
     /// <param name="Member">The member that has got the request.</param>
     public sealed record SeedAnswered(NodeIdentity? Seed, NodeIdentity Member) : Finding;
 
-    /// <summary>R22.5: the machine of a silent member has reported its port as closed.</summary>
-    public sealed record SilentPortClosed : Finding;
+    /// <summary>The member has lost or regained all others, or the machine of a silent member has reported its port as closed (R22.5).</summary>
+    public sealed record ReachChanged : Finding;
 
     /// <summary>The <see cref="SeedStates"/> have changed in a way that has no finding of its own.</summary>
     public sealed record SeedsChanged : Finding;

@@ -49,7 +49,10 @@ internal sealed class AssembledMember
         var dialer = new SeedDialer(Member);
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
         Joiner = Member.Seeds.HasSources ? new Joiner(Member, dialer) : null;
-        (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, world.Local));
+        SeedReach = new SeedReach(Member, world.Local);
+        (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, SeedReach));
+        Reach = new MemberReach(Member) { NextReader = Diagnosis.Evidence };
+        Member.Instance.Explain(Reach);
         Member.Guard.KeysOfAbsent = Keys.Rotation.KeysOfAbsent;
         Lifetimes = new StateLifetimes(Member);
         Handovers = new(Member, world.StopClock, Lifetimes);
@@ -58,9 +61,10 @@ internal sealed class AssembledMember
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
         EndWatch = new EndWatch(Member, world.PostToMessenger);
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
-        Diagnosis.Hints.Changed = ExtensionFeed.ScheduleComparison;
         var checkup = new Checkup(Member, Diagnosis.Hints, world.Checks.ReadAdvice);
         Member.Start([
+            Reach,
+            SeedReach,
             Diagnosis,
             Diagnosis.Hints,
             Keys,
@@ -107,6 +111,8 @@ internal sealed class AssembledMember
     public ClusterKeys Keys { get; }
     public QueryAsking Asking { get; }
     public StateLifetimes Lifetimes { get; }
+    public MemberReach Reach { get; }
+    public SeedReach SeedReach { get; }
     public Diagnosis Diagnosis { get; }
     public TcpHints TcpHints { get; }
 

@@ -20,15 +20,15 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     public MemberView ReadView()
     {
         var (life, snapshot) = Member.Life.Read();
-        var diagnosis = parts.Diagnosis;
+        var reach = parts.Reach;
 
         return new MemberView(MemberView.PhaseOf(life), snapshot)
         {
             Reach =
-                (diagnosis.MayBeCutOff ? Reach.MayBeCutOff : Reach.Normal)
-                | (diagnosis.MayBeUnheard ? Reach.MayBeUnheard : Reach.Normal)
+                (reach.MayBeCutOff ? Reach.MayBeCutOff : Reach.Normal)
+                | (reach.MayBeUnheard ? Reach.MayBeUnheard : Reach.Normal)
                 | (Member.Seeds.IsUnanswered ? Reach.SeedsUnanswered : Reach.Normal)
-                | (diagnosis.Hints.Has(SwimHintKind.OthersGone) ? Reach.OthersGone : Reach.Normal)
+                | (reach.AreOthersGone ? Reach.OthersGone : Reach.Normal)
                 | (snapshot.IsCallingRoll ? Reach.CallingRoll : Reach.Normal),
             Silences = parts.Silent.All,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
@@ -38,7 +38,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             HasEndedSearch = life.HasEndedSearch,
             HasChannels = Options.HasMessages,
             OfferRefusal = Member.Metadata.OfferRefusal,
-            Misconfiguration = diagnosis.Misconfiguration,
+            Misconfiguration = parts.SeedReach.Misconfiguration,
         };
     }
 

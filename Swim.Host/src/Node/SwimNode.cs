@@ -234,12 +234,12 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// <inheritdoc cref="AssembledMember.ReadReadiness"/>
     internal Readiness Readiness => _parts.ReadReadiness();
 
-    /// <inheritdoc cref="Diagnosis.SeedsMisconfiguration"/>
+    /// <inheritdoc cref="SeedReach.OfProvider"/>
     internal string? SeedsMisconfiguration
     {
         set
         {
-            _parts.Diagnosis.SeedsMisconfiguration = value;
+            _parts.SeedReach.OfProvider = value;
             _loop.Post(_parts.ExtensionFeed.ScheduleComparison);
         }
     }

@@ -45,12 +45,12 @@ public sealed class FaultySourceTests
         var provider = new ScriptedSeeds { Seeds = null };
         var member = _cluster.Start(VirtualCluster.Defaults with { SeedProviders = [provider] });
         _cluster.Run(300);
-        Assert.True(member.Parts.Diagnosis.MayBeUnheard);
+        Assert.True(member.Parts.Reach.MayBeUnheard);
         Assert.Contains("ScriptedSeeds has failed", Assert.Single(member.Hints).Text);
         Assert.Equal(1, member.Logged(TestLog.SeedsUnavailable));
 
         provider.Seeds = [member.Seed];
-        _cluster.Within(10, () => !member.Parts.Diagnosis.MayBeUnheard);
+        _cluster.Within(10, () => !member.Parts.Reach.MayBeUnheard);
         Assert.Null(member.Hint(SwimHintKind.NoAnswer));
     }
 

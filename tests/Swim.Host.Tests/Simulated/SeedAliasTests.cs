@@ -100,8 +100,8 @@ public sealed class SeedAliasTests
         first.Start();
 
         _cluster.Run(29);
-        Assert.True(first.Parts.Diagnosis.MayBeCutOff);
-        _cluster.Within(5, () => !first.Parts.Diagnosis.MayBeCutOff);
+        Assert.True(first.Parts.Reach.MayBeCutOff);
+        _cluster.Within(5, () => !first.Parts.Reach.MayBeCutOff);
     }
 
     [Theory]
@@ -265,7 +265,7 @@ public sealed class SeedAliasTests
         }
 
         _cluster.Run(8);
-        Assert.False(all[0].Parts.Diagnosis.MayBeCutOff);
+        Assert.False(all[0].Parts.Reach.MayBeCutOff);
         Assert.Equal(
             isBalanced,
             all[0].Process.Log.Entries().Exists(entry => entry.Message.Contains("load balancer"))

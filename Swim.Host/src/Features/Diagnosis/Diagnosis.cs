@@ -4,7 +4,7 @@ namespace Swim.Host;
 
 /// <summary>
 /// Finds out what is wrong from what the member learns anyway. It keeps the evidence, from which <see cref="SwimExplanation"/> tells
-/// what happened, and gives a hint where the same reasoning shows a trouble that lasts.
+/// what happened, and gives a hint where the same reasoning shows a trouble that lasts. No decision reads the evidence or the hints.
 /// </summary>
 internal sealed class Diagnosis : Feature
 {
@@ -25,14 +25,13 @@ internal sealed class Diagnosis : Feature
     private ulong _generation;
     private long _expectsOthersUntil = long.MinValue;
 
-    public Diagnosis(HostedMember member, IPEndPoint local)
+    public Diagnosis(HostedMember member, SeedReach seeds)
     {
         _member = member;
         Hints = new HintBoard(member);
         Evidence = new EvidenceLog(member.Clock, Judge);
-        Joining = new JoinHints(member, Hints, local);
+        Joining = new JoinHints(member, Hints, seeds);
         _lengths = new LengthHints(Hints, member.Telemetry.RecentProbes);
-        member.Instance.Explain(Evidence);
     }
 
     public HintBoard Hints { get; }
@@ -41,41 +40,10 @@ internal sealed class Diagnosis : Feature
 
     private NodeIdentity Self => _member.Identity;
 
-    /// <summary>Whether this member hears no other, although others may be running. Any thread may read it.</summary>
-    public bool MayBeCutOff => _member.Seeds.AwaitsQuorum || _member.Seeds.HasSilentSeeds || HasLostAll;
-
-    /// <summary>
-    /// Whether other members may be running that do not hear this one: it is cut off, or it knows of others and none has answered a probe. It
-    /// is false if the options say not to wait for others. Seeds do not count if the options say how long to wait for them. Neither applies to a
-    /// strict member. Any thread may read it.
-    /// </summary>
-    public bool MayBeUnheard =>
-        (_member.Options.AloneAfter > TimeSpan.Zero || _member.Options.StrictGuarantees)
-        && (
-            _member.Seeds.AwaitsQuorum
-            || (_member.Seeds.HasSilentSeeds && WaitsForSeeds)
-            || HasLostAll
-            || (_member.Telemetry.LastAnsweredProbe is null && KnowsOfOthers)
-        );
-
-    /// <summary>Why this member can reach none of its seeds; null if it may. Any thread may read it.</summary>
-    public string? Misconfiguration => Joining.Misconfiguration ?? SeedsMisconfiguration;
-
-    /// <summary>Why this member cannot reach instances that a provider knows of; null if it may. Any thread may set it.</summary>
-    public string? SeedsMisconfiguration { get; set; }
-
-    private bool WaitsForSeeds =>
-        _member.Options.LeasesWaitForSeeds || _member.Options.AloneAfter == SwimNodeOptions.DefaultAloneAfter;
-
     /// <summary>Whether this member seems to be the first instance, and the others may still be starting.</summary>
     private bool MayBeFirst =>
         _member.Clock.Now < _expectsOthersUntil
         || (_member.Life.Now.Stage == LifeStage.Seeking && _member.Seeds.HaveAllReturned);
-
-    private bool HasLostAll => Hints.Has(SwimHintKind.CutOff) || Hints.Has(SwimHintKind.Silence);
-
-    private bool KnowsOfOthers =>
-        _member.Snapshot is var now && (now.Members.Count > 0 || !now.UnconfirmedDowns.All(now.IsRemoved));
 
     public override void Noticed(Finding finding)
     {
@@ -185,14 +153,11 @@ internal sealed class Diagnosis : Feature
     {
         Hints.End(SwimHintKind.WrongAddress, AddressOf(removed));
 
-        if (snapshot.Members.Count == 0 && snapshot.MembershipState.All(IsSettled))
+        if (MemberReach.AreAllSettled(snapshot))
         {
             EndIsolation();
             Joining.End();
         }
-
-        bool IsSettled(MemberRecord<NodeIdentity> other) =>
-            other.HasLeft || other.Identity.HasSameAddress(Self) || snapshot.IsRemoved(other.Identity);
     }
 
     private void EndIsolation()

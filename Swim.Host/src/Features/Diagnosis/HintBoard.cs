@@ -20,18 +20,6 @@ internal sealed class HintBoard(HostedMember member) : Feature
     private readonly int[] _counts = new int[Enum.GetValues<SwimHintKind>().Length];
     private long _nextStrangerAt;
 
-    /// <summary>Is called in the member's loop when a trouble that the member has noticed begins or ends.</summary>
-    public Action? Changed { get; set; }
-
-    /// <summary>Whether the member notices a trouble of its own now. It is cheaper than <see cref="Read"/>.</summary>
-    public bool Has(SwimHintKind kind)
-    {
-        lock (_lock)
-        {
-            return _entries.GetValueOrDefault((kind, default))?.Hint is not null;
-        }
-    }
-
     /// <summary>The hints that hold now, the oldest first.</summary>
     public IReadOnlyList<SwimHint> Read()
     {
@@ -94,7 +82,6 @@ internal sealed class HintBoard(HostedMember member) : Feature
         entry.Hint = Create(kind, address, text, entry.Hint?.Since);
         entry.ExpiresAt = member.Clock.After(Memory);
         DueAt = Math.Min(DueAt, entry.ExpiresAt);
-        Changed?.Invoke();
 
         if (
             !entry.IsLogged
@@ -118,7 +105,6 @@ internal sealed class HintBoard(HostedMember member) : Feature
         if (_entries.TryGetValue((kind, address), out var entry))
         {
             (entry.Hint, DueAt) = (null, Math.Min(DueAt, entry.ExpiresAt));
-            Changed?.Invoke();
         }
     }
 

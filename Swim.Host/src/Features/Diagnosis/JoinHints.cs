@@ -1,11 +1,7 @@
-using System.Net;
-using System.Net.Sockets;
-
 namespace Swim.Host;
 
 /// <summary>Finds out why no seed lets this member in, as far as it can tell.</summary>
-/// <param name="local">The endpoint at which it listens.</param>
-internal sealed class JoinHints(HostedMember member, HintBoard board, IPEndPoint local)
+internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach reach)
 {
     private const int PatientRounds = SeedStates.PatientRounds;
 
@@ -30,13 +26,6 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, IPEndPoint
 
     private NodeIdentity? _firstRefuser;
     private bool _hasSeveralRefusers;
-
-    /// <summary>Why the address of this member can reach none of its seeds; null if it may. Any thread may read it.</summary>
-    public string? Misconfiguration
-    {
-        get => member.Seeds.WasOnlySeed ? null : field;
-        private set;
-    }
 
     /// <summary>This member starts.</summary>
     /// <param name="hasSeeds">Whether it has seeds; null if only a lookup or a provider can tell.</param>
@@ -67,14 +56,12 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, IPEndPoint
             Begin(hasSeeds);
         }
 
-        Misconfiguration = member.Life.Now.HasEndedSearch ? null : WhyOutOfReach();
-
         if (
             _rounds - _refusedAt >= PatientRounds
             && WhyUnanswered(round.Unresolved, round.FailedProviders) is var (kind, text)
         )
         {
-            var mayBeNormal = expectsOthers && kind == SwimHintKind.NoAnswer && Misconfiguration is null;
+            var mayBeNormal = expectsOthers && kind == SwimHintKind.NoAnswer && reach.OfAddress is null;
             Explain(kind, text, mayBeNormal);
         }
         else if (!hasSeeds)
@@ -100,11 +87,11 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, IPEndPoint
     /// <summary>The system has refused to send to an active member. A member on loopback can have joined through a member of its own machine.</summary>
     public void HandleSendFailure(NodeIdentity other)
     {
-        if (IsBeyondLoopback(other))
+        if (reach.IsBeyondLoopback(other))
         {
             board.Add(
                 SwimHintKind.WrongAddress,
-                $"The member {other.EndPoint} is out of reach, and {LoopbackAdvice}"
+                $"The member {other.EndPoint} is out of reach, and {reach.LoopbackAdvice}"
             );
         }
     }
@@ -181,7 +168,6 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, IPEndPoint
     public void End()
     {
         _answer = null;
-        Misconfiguration = null;
         Begin(hasSeeds: null);
         _seeds = [];
         _seenFrom = default;
@@ -244,10 +230,10 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, IPEndPoint
                 $"No seed can be asked, because {failedProviders[0]} has failed. Log entry 24 has its error."
             ),
             [] => null,
-            _ when WhyOutOfReach() is { } text => NoAnswer(text),
+            _ when reach.WhyOutOfReach(_seeds) is { } text => NoAnswer(text),
             _ when !hasWaited => null,
-            _ when RecentAnswer is { } answer && IsBeyondLoopback(answer.Member) => NoAnswer(
-                $"A seed advertises {answer.Member.EndPoint}, and {LoopbackAdvice}"
+            _ when RecentAnswer is { } answer && reach.IsBeyondLoopback(answer.Member) => NoAnswer(
+                $"A seed advertises {answer.Member.EndPoint}, and {reach.LoopbackAdvice}"
             ),
             _ when RecentAnswer is { } answer && answer.Member != member.Identity => NoAnswer(
                 $"A seed ({answer.Seed?.EndPoint.ToString() ?? SeedNames}) answers, but this member cannot reach it at {answer.Member.EndPoint}, which it advertises. Set Advertise at that seed to an address that all members reach, or open the way to that address."
@@ -264,36 +250,11 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, IPEndPoint
         static (SwimHintKind, string) NoAnswer(string text) => (SwimHintKind.NoAnswer, text);
     }
 
-    private string? WhyOutOfReach() =>
-        _seeds switch
-        {
-            [] => null,
-            _ when !_seeds.Any(member.Networks.Allows) =>
-                $"No seed is asked, because all ({SeedNames}) are outside AllowedNetworks ({member.Networks}). Add their range, or correct Seeds.",
-            _ when !_seeds.Any(CanSendTo) => local.AddressFamily == AddressFamily.InterNetwork
-                ? $"The seeds have IPv6 addresses ({SeedNames}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
-                : $"The seeds have IPv4 addresses ({SeedNames}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds.",
-            _ when _seeds.All(IsBeyondLoopback) && _rounds > 1 =>
-                $"No seed answers ({SeedNames}), and {LoopbackAdvice}",
-            _ => null,
-        };
-
     private Finding.SeedAnswered? RecentAnswer =>
         _rounds - _answer?.Round < PatientRounds ? _answer?.Content : null;
 
-    private string SeedNames => string.Join(", ", _seeds.Take(5).Select(seed => seed.EndPoint));
+    private string SeedNames => SeedReach.NamesOf(_seeds);
 
     private string Unheard =>
         $"{_seenFrom.EndPoint} hears this member, but no answer reaches it at the address {member.Identity.EndPoint}";
-
-    private string LoopbackAdvice =>
-        $"this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one.";
-
-    private bool IsBeyondLoopback(NodeIdentity other) =>
-        IPAddress.IsLoopback(local.Address) && !IPAddress.IsLoopback(other.EndPoint.Address);
-
-    private bool CanSendTo(NodeIdentity seed) =>
-        local.AddressFamily == AddressFamily.InterNetwork
-            ? seed.IsIPv4
-            : !seed.IsIPv4 || local.Address.Equals(IPAddress.IPv6Any);
 }

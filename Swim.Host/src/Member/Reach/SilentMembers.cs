@@ -53,7 +53,7 @@ internal sealed class SilentMembers(HostedMember member) : Feature
             if (port == PortVerdict.Closed && _all.GetValueOrDefault(process) == silence)
             {
                 _all = _all.SetItem(process, silence with { IsPortClosed = true });
-                member.Notice(new Finding.SilentPortClosed());
+                member.Notice(new Finding.ReachChanged());
             }
         }
     }

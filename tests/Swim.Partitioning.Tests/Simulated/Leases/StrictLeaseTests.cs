@@ -148,7 +148,7 @@ public sealed class StrictLeaseTests : LeasedCluster
         Cluster.Run(200);
 
         Assert.Null(Assert.Single(Job.History).CancelledAt);
-        Assert.True(all[3].Parts.Diagnosis.MayBeUnheard);
+        Assert.True(all[3].Parts.Reach.MayBeUnheard);
     }
 
     [Fact]
