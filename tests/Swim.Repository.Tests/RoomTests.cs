@@ -30,6 +30,7 @@ public sealed class RoomTests
     private static readonly string[] BelowNode =
     [
         .. BelowFeatures,
+        "Cluster",
         "Diagnosis",
         "Extending",
         "Handover",
@@ -78,8 +79,10 @@ public sealed class RoomTests
             "Sharing",
             "Threading",
         ],
+        ["Cluster"] = [.. BelowFeatures, "Diagnosis", "Keys", "Sharing"],
         ["Extending"] =
         [
+            "Cluster",
             "Member",
             "Messaging",
             "Options",
@@ -94,9 +97,10 @@ public sealed class RoomTests
         ],
         ["Witness"] = [.. BelowFeatures, "Extending"],
         ["Node"] = BelowNode,
-        ["Pages"] = ["Messaging", "Node", "Options", "Telemetry", "Threading.Pool", "Wire"],
+        ["Pages"] = ["Cluster", "Messaging", "Node", "Options", "Telemetry", "Threading.Pool", "Wire"],
         ["Hosting"] =
         [
+            "Cluster",
             "Diagnosis",
             "Extending",
             "Joining",

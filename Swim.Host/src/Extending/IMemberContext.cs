@@ -26,7 +26,7 @@ internal interface IMemberContext
     /// <summary>The timestamp of the member's start, by <see cref="Clock"/>.</summary>
     long StartedAt { get; }
 
-    /// <summary>The options of the member; null until it has started, and for a cluster that the application has implemented.</summary>
+    /// <summary>The options of the member; null until it has started.</summary>
     SwimNodeOptions? Options { get; }
 
     MessagingOptions Messaging { get; }
@@ -51,6 +51,9 @@ internal interface IMemberContext
 
     /// <summary>The start time of the last probe that another member has answered; null if no recent probe was answered.</summary>
     DateTimeOffset? LastAnsweredProbe { get; }
+
+    /// <summary>The member's public API, which also leads to its pages; null until the member has started, and in the virtual cluster.</summary>
+    ISwimCluster? Cluster { get; }
 
     PeerState StateOf(NodeIdentity process);
 

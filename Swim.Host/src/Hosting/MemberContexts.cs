@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -10,8 +9,6 @@ internal delegate void ExtensionStarter(IServiceProvider services, IMemberContex
 /// <summary>The ways in which an extension finds its member. No other code looks at the class of a cluster.</summary>
 internal static class MemberContexts
 {
-    private static readonly ConditionalWeakTable<ISwimCluster, Lazy<MemberContext>> OfForeign = [];
-
     /// <summary>Registers an extension, which is attached when the host begins to start, before the member does.</summary>
     public static void AddExtension(this ISwimBuilder builder, ExtensionStarter attach) =>
         builder.Services.AddExtension(builder.Name, attach);
@@ -41,7 +38,7 @@ internal static class MemberContexts
             );
     }
 
-    /// <summary>The context of a node or a service; null for any other class, whose context is known only once it has started.</summary>
+    /// <summary>The context of a node or a service; null for any other class, such as a wrapper.</summary>
     public static IMemberContext? FindContext(this ISwimCluster cluster) =>
         cluster switch
         {
@@ -49,9 +46,6 @@ internal static class MemberContexts
             SwimService service => service.Context,
             _ => null,
         };
-
-    /// <inheritdoc cref="MemberContext.Cluster"/>
-    public static ISwimCluster? FindCluster(this IMemberContext member) => ((MemberContext)member).Cluster;
 
     /// <inheritdoc cref="IMemberContext.CreateLogger"/>
     public static ILogger CreateLogger(this ISwimCluster cluster, ILogger logger) =>
@@ -70,12 +64,16 @@ internal static class MemberContexts
             _ => cluster.WaitWhileJoiningAsync(cancellationToken),
         };
 
-    /// <summary>
-    /// Returns the context of any cluster. A cluster that the application has implemented must have started. If such a cluster wraps a member of this
-    /// process, the result is that member's context, because a feature needs the member's channels for its guarantee.
-    /// </summary>
+    /// <summary>Returns the context of a node or a service, or of the running member that a wrapper stands for; null for any other cluster.</summary>
+    public static IMemberContext? FindWrappedContext(this ISwimCluster cluster) =>
+        cluster.FindContext() ?? RunningNodes.Find(cluster.Identity)?.Context;
+
+    /// <summary>Returns the context that a feature needs, because its guarantee rests on the member's messages.</summary>
+    /// <exception cref="ArgumentException">The cluster is no member of this process.</exception>
     public static IMemberContext GetContext(this ISwimCluster cluster) =>
-        cluster.FindContext()
-        ?? RunningNodes.Find(cluster.Identity)?.Context
-        ?? OfForeign.GetValue(cluster, _ => new(() => MemberContext.OfForeign(cluster))).Value;
+        cluster.FindWrappedContext()
+        ?? throw new ArgumentException(
+            $"This feature needs a real member, and {cluster.GetType()} is none. Pass a SwimNode, or the ISwimCluster of AddSwim. In a test, use SwimTestCluster or IsolateSwim.",
+            nameof(cluster)
+        );
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
@@ -41,8 +40,8 @@ internal sealed class MemberContext : IMemberContext
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IScheduler _scheduler;
     private readonly ISerialQueue _fileQueue;
-    private IContextMember? _attached;
-    private volatile IContextMember? _member;
+    private OwnMember? _attached;
+    private volatile OwnMember? _member;
     private volatile bool _isStopped;
     private bool _isFed;
 
@@ -77,7 +76,6 @@ internal sealed class MemberContext : IMemberContext
 
     public HostStart HostStart { get; }
 
-    /// <summary>The public API of the member; null until the member has started, and in the virtual cluster.</summary>
     public ISwimCluster? Cluster { get; private set; }
 
     public bool IsTestHost => TestHost is not null;
@@ -117,16 +115,6 @@ internal sealed class MemberContext : IMemberContext
     public SwimSnapshot<NodeIdentity>? Snapshot => _member?.Snapshot;
 
     private StopTimes StopTimes => new(Options?.LeaveTimeout ?? SwimNodeOptions.DefaultLeaveTimeout);
-
-    /// <summary>Creates and starts the context of a running cluster that the application has implemented.</summary>
-    public static MemberContext OfForeign(ISwimCluster cluster)
-    {
-        var options = new SwimNodeOptions { BindEndPoint = new(IPAddress.Any, 0) };
-        var context = new MemberContext(MemberSetup.Of(options, new ThreadScheduler()));
-        context._attached = new ForeignMember(cluster, context.Stop);
-        context.Start(cluster);
-        return context;
-    }
 
     /// <summary>Attaches the member, before the member's first step. Returns the object that stops the member.</summary>
     /// <param name="close">Ends the member's loop, and frees all that it holds.</param>
@@ -286,7 +274,7 @@ internal sealed class MemberContext : IMemberContext
 
     public void PublishOwnership() => _member?.EditMetadata(metadata => metadata.PublishOwnership());
 
-    private Task Request(Func<IContextMember, Task> request) =>
+    private Task Request(Func<OwnMember, Task> request) =>
         _member is { } member && !_isStopped
             ? request(member)
             : Task.FromException(

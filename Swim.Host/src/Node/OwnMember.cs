@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>Adapts a hosted member to a <see cref="MemberContext"/>, whether a node or the virtual cluster runs the member.</summary>
 /// <param name="post">Queues an action for the member's loop.</param>
 /// <param name="queue">Completes the tasks of requests. Extensions await those tasks, and the code of extensions must not run in the loop.</param>
-internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueue queue) : IContextMember
+internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueue queue)
 {
     public AssembledMember Parts => parts;
 
@@ -17,6 +17,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
 
     private HostedMember Member => parts.Member;
 
+    /// <summary>Returns the member's current view of itself and of the cluster. Any thread may call it.</summary>
     public MemberView ReadView()
     {
         var (life, snapshot) = Member.Life.Read();
@@ -42,6 +43,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
         };
     }
 
+    /// <summary>Notifies the extensions of all changes from now on.</summary>
     public void Feed(AttachedExtensions extensions) => parts.ExtensionFeed.Begin(extensions, ReadView);
 
     public void CheckPortOf(NodeIdentity process) => post(() => parts.Silent.CheckPort(process));

@@ -16,8 +16,6 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
     /// </summary>
     public const int MaxLostKeys = 1024;
 
-    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(200);
-
     private readonly Dictionary<string, (ulong Version, ulong Writer)> _reported = new(
         StringComparer.Ordinal
     );
@@ -67,24 +65,6 @@ internal sealed class StateWatch(string text, bool isPrefix, Func<SwimSnapshot<N
                 yield break;
             }
         }
-    }
-
-    /// <summary>Yields the changes by polling, for an application's own implementation of a cluster, which reports no changes.</summary>
-    public static async IAsyncEnumerable<SwimSharedValue> PollAsync(
-        Func<StateWatch> create,
-        [EnumeratorCancellation] CancellationToken stop
-    )
-    {
-        var watch = create();
-        using var pace = new PeriodicTimer(PollPeriod);
-
-        do
-        {
-            foreach (var value in watch.Compare(watch.Data, lost: null))
-            {
-                yield return value;
-            }
-        } while (await pace.WaitForNextTickAsync(stop).ConfigureAwait(false));
     }
 
     public Feed<SharedItem<NodeIdentity>>.Reader Subscribe(Feed<SharedItem<NodeIdentity>> changes) =>

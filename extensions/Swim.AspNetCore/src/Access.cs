@@ -122,7 +122,9 @@ internal sealed class Access(
     {
         // A member knows its acknowledged checks only once it has started.
         await monitor.Value.Ready.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return monitor.Value.Cluster.GetContext().Checks.IsAcknowledged(ProductionCheck.OpenDashboard.Id);
+        return monitor
+                .Value.Cluster.FindWrappedContext()
+                ?.Checks.IsAcknowledged(ProductionCheck.OpenDashboard.Id) == true;
     }
 
     private Refusal RefusalOfStranger(HttpContext context)

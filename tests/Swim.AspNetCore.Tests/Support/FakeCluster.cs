@@ -50,6 +50,8 @@ internal sealed class FakeCluster(ulong generation = 1) : ISwimCluster
     /// <summary>How often members were asked.</summary>
     public int Questions { get; private set; }
 
+    public bool IsJoining => false;
+
     public bool HasLeft { get; private set; }
 
     /// <summary>The resynchronization with which a reader would begin now.</summary>
@@ -154,6 +156,28 @@ internal sealed class FakeCluster(ulong generation = 1) : ISwimCluster
     }
 
     public Task WaitUntilActiveAsync(CancellationToken _) => Task.CompletedTask;
+
+    public Task WaitWhileJoiningAsync(CancellationToken _) => Task.CompletedTask;
+
+    public void SetHint(SwimHintKind kind, string subject, string? text) { }
+
+    public IAsyncEnumerable<ClusterEvent> SubscribeWithGapsAsync(string? name, CancellationToken _) =>
+        SubscribeAsync(name, _);
+
+    public Task SetStateAsync(
+        string key,
+        ReadOnlyMemory<byte> value,
+        TimeSpan lifetime,
+        CancellationToken _
+    ) => throw new NotSupportedException();
+
+    public Task RemoveStateAsync(string key, CancellationToken _) => throw new NotSupportedException();
+
+    public IAsyncEnumerable<SwimSharedValue> WatchSharedKeyAsync(string key, CancellationToken _) =>
+        throw new NotSupportedException();
+
+    public IAsyncEnumerable<SwimSharedValue> WatchSharedPrefixAsync(string prefix, CancellationToken _) =>
+        throw new NotSupportedException();
 
     public Task<bool> BroadcastAsync(ReadOnlyMemory<byte> data, CancellationToken _) =>
         Task.FromResult(false);

@@ -155,21 +155,6 @@ public sealed class StateWatchTests : NodeTests
     }
 
     [Fact]
-    public async Task An_own_implementation_of_a_cluster_is_watched_through_its_snapshots()
-    {
-        var node = Cluster.Start();
-        await SetAsync(node, "flag=1");
-        await using var reader = StateWatch
-            .PollAsync(StateWatch.Of(node, "flag", isPrefix: false), Deadline.Token)
-            .GetAsyncEnumerator(Deadline.Token);
-        Assert.Equal("flag=1", await ReadAsync(reader));
-
-        await node.RemoveStateAsync("flag", Deadline.Token);
-
-        Assert.Equal("flag=gone", await ReadAsync(reader));
-    }
-
-    [Fact]
     public void A_key_that_no_application_can_write_is_refused_at_once()
     {
         var node = Cluster.Start();

@@ -30,7 +30,7 @@ public interface ISwimKeys
     /// <remarks>
     /// If such a member restarts after a rotation, it is locked out until you give it the new key.
     /// </remarks>
-    IReadOnlyList<NodeIdentity> UnableToSave => [];
+    IReadOnlyList<NodeIdentity> UnableToSave { get; }
 
     /// <summary>
     /// Starts to replace all encryption keys of the cluster with one new key. The task completes when the

@@ -117,8 +117,7 @@ internal sealed class CacheRegistration
                     member.Started,
                     _ =>
                         member
-                            .FindCluster()
-                            ?.GetPages()
+                            .Cluster?.GetPages()
                             .GetOrAdd(CachesPage.PageName, () => new CachesPage())
                             ?.Add(backplane)
                 );

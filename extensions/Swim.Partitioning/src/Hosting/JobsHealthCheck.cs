@@ -24,7 +24,7 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
             MemberJobs.Of(member).Runners,
             runner => new CheckedJob(runner.Job.Name, runner.KeyName, runner.Schedule, runner.TimeZone)
         );
-        var hints = jobs.Length + WorkersPage.Of(member).Kinds == 0 ? [] : member.FindCluster()!.Hints;
+        var hints = jobs.Length + WorkersPage.Of(member).Kinds == 0 ? [] : member.Cluster!.Hints;
         var waits = hints
             .Where(hint => hint.Kind is SwimHintKind.JobWaits or SwimHintKind.WorkerTrouble)
             .Select(hint => hint.Text);

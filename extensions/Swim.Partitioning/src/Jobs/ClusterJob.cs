@@ -35,6 +35,7 @@ public static class ClusterJob
     {
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentNullException.ThrowIfNull(job);
+        var member = cluster.GetContext();
         var own = (options ?? new ClusterJobOptions()).Checked();
         var identity = own.Name is { } name
             ? JobIdentity.Named(name)
@@ -42,17 +43,15 @@ public static class ClusterJob
         var setup = new JobSetup(
             JobFilters.Of(cluster).Add(identity, own.Filter, cancellationToken),
             job,
-            cluster.FindContext() is { IsTestHost: true } ? own.ForTestHost() : own,
+            member.IsTestHost ? own.ForTestHost() : own,
             TimeProvider.System,
             logger ?? NullLogger.Instance
         );
 
-        return cluster.FindContext() is { } member
-            ? member.HostStart.Explain(
-                JobLimit.Of(member).Run(() => JobRunner.RunAsync(member, setup, cancellationToken)),
-                "ClusterJob.RunAsync"
-            )
-            : RunAtWrapperAsync(cluster, setup, cancellationToken);
+        return member.HostStart.Explain(
+            JobLimit.Of(member).Run(() => JobRunner.RunAsync(member, setup, cancellationToken)),
+            "ClusterJob.RunAsync"
+        );
     }
 
     /// <summary>
@@ -156,28 +155,6 @@ public static class ClusterJob
         ArgumentNullException.ThrowIfNull(cluster);
         ArgumentException.ThrowIfNullOrEmpty(name);
         return CancelRun.RunAsync(cluster, name, cancellationToken);
-    }
-
-    /// <summary>
-    /// Runs a job on a cluster object that wraps a member. The method waits for the first event, because the member is known only after it has started.
-    /// </summary>
-    private static async Task RunAtWrapperAsync(ISwimCluster cluster, JobSetup setup, CancellationToken stop)
-    {
-        try
-        {
-            if (await cluster.WatchAsync(stop).AnyAsync(stop).ConfigureAwait(false))
-            {
-                var member = cluster.GetContext();
-                await JobLimit
-                    .Of(member)
-                    .Run(() => JobRunner.RunAsync(member, setup, stop))
-                    .ConfigureAwait(false);
-            }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The job was stopped before it began.
-        }
     }
 
     private static string KeyNameOf(ISwimCluster cluster, string name) =>

@@ -72,7 +72,7 @@ internal sealed class MemberJobs(IMemberContext member)
             _runners.Add(runner);
         }
 
-        if (member.FindCluster() is { } cluster)
+        if (member.Cluster is { } cluster)
         {
             cluster.GetPages().GetOrAdd(JobsPage.PageName, () => new JobsPage(cluster, this));
         }

@@ -66,7 +66,7 @@ internal sealed class WorkersPage : IDashboardPage
     {
         var page = Of(member);
         ImmutableInterlocked.Update(ref page._runners, all => all.Add(runner));
-        member.FindCluster()?.GetPages().GetOrAdd(PageName, () => page);
+        member.Cluster?.GetPages().GetOrAdd(PageName, () => page);
     }
 
     public JsonNode? Report() =>

@@ -84,7 +84,7 @@ internal sealed class KeyRingChecks(
         void FollowKeys()
         {
             if (
-                member.FindCluster()?.Keys.Uses.Where(key => key.IsInstalled).Select(key => key.Id).ToList()
+                member.Cluster?.Keys.Uses.Where(key => key.IsInstalled).Select(key => key.Id).ToList()
                 is [_, ..] ids
             )
             {

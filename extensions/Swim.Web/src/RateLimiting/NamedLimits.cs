@@ -49,7 +49,7 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
         var driver = RateLimitExtension.Attach(member, options, logger);
         driver.When(
             member.Started,
-            _ => member.FindCluster()?.GetPages().GetOrAdd(LimitsPage.PageName, () => new LimitsPage(Report))
+            _ => member.Cluster?.GetPages().GetOrAdd(LimitsPage.PageName, () => new LimitsPage(Report))
         );
         return new NamedLimits(driver, options, services.GetRequiredService<IHttpContextAccessor>(), logger)
         {

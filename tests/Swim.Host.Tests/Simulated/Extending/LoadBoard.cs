@@ -46,7 +46,7 @@ internal sealed class LoadBoard : Extension
         var driver = Attach(member, ownLoad);
         driver.When(
             member.Started,
-            _ => member.FindCluster()?.GetPages().GetOrAdd("load", () => new LoadPage(ownLoad))
+            _ => member.Cluster?.GetPages().GetOrAdd("load", () => new LoadPage(ownLoad))
         );
         return driver;
     }

@@ -32,7 +32,7 @@ public interface ISwimCluster
     ConnectionState ConnectionState { get; }
 
     /// <inheritdoc cref="SwimNode.IsJoining"/>
-    bool IsJoining => false;
+    bool IsJoining { get; }
 
     /// <summary>
     /// The other members that are active (Alive or Suspect), in no particular order. The local member is not
@@ -72,13 +72,13 @@ public interface ISwimCluster
     /// <param name="kind">The kind of the problem.</param>
     /// <param name="subject">Distinguishes hints of the same kind, such as the name of a job.</param>
     /// <param name="text">What is wrong and how to fix it, or null to remove the hint.</param>
-    void SetHint(SwimHintKind kind, string subject, string? text) { }
+    void SetHint(SwimHintKind kind, string subject, string? text);
 
     /// <inheritdoc cref="SwimNode.WaitUntilActiveAsync"/>
     Task WaitUntilActiveAsync(CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SwimNode.WaitWhileJoiningAsync"/>
-    Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
+    Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SwimNode.WatchAsync"/>
     IAsyncEnumerable<WatchedEvent> WatchAsync(CancellationToken cancellationToken = default);
@@ -112,7 +112,7 @@ public interface ISwimCluster
     IAsyncEnumerable<ClusterEvent> SubscribeWithGapsAsync(
         string? name = null,
         CancellationToken cancellationToken = default
-    ) => SubscribeAsync(name, cancellationToken);
+    );
 
     /// <inheritdoc cref="SwimNode.SetStateAsync(string, ReadOnlyMemory{byte}, CancellationToken)"/>
     Task SetStateAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default);
@@ -123,11 +123,10 @@ public interface ISwimCluster
         ReadOnlyMemory<byte> value,
         TimeSpan lifetime,
         CancellationToken cancellationToken = default
-    ) => Task.FromException(new NotSupportedException($"{GetType()} has no keys with a lifetime."));
+    );
 
     /// <inheritdoc cref="SwimNode.RemoveStateAsync"/>
-    Task RemoveStateAsync(string key, CancellationToken cancellationToken = default) =>
-        Task.FromException(new NotSupportedException($"{GetType()} cannot remove keys."));
+    Task RemoveStateAsync(string key, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="SwimNode.TryGetState"/>
     bool TryGetState(string key, out ReadOnlyMemory<byte> value);
@@ -136,13 +135,13 @@ public interface ISwimCluster
     IAsyncEnumerable<SwimSharedValue> WatchSharedKeyAsync(
         string key,
         CancellationToken cancellationToken = default
-    ) => StateWatch.PollAsync(StateWatch.Of(this, key, isPrefix: false), cancellationToken);
+    );
 
     /// <inheritdoc cref="SwimNode.WatchSharedPrefixAsync"/>
     IAsyncEnumerable<SwimSharedValue> WatchSharedPrefixAsync(
         string prefix,
         CancellationToken cancellationToken = default
-    ) => StateWatch.PollAsync(StateWatch.Of(this, prefix, isPrefix: true), cancellationToken);
+    );
 
     /// <inheritdoc cref="SwimNode.QueryAsync"/>
     IAsyncEnumerable<QueryAnswer> QueryAsync(
