@@ -90,6 +90,20 @@ public sealed class RemovalTests
         await first.LoadsAsync("a1", "loaded");
     }
 
+    [Fact]
+    public async Task R20_14_The_removal_of_a_short_lived_tool_with_Streams_off_arrives()
+    {
+        await using var service = await Instance.StartAsync();
+        await service.GetAsync("a1", "old");
+
+        await using var tool = new Instance(service, new() { Member = member => member.Streams = false });
+        await tool.StartAsync(Deadline.Token);
+        await tool.Cache.ChangeAsync("key");
+        await tool.DisposeAsync();
+
+        await service.LoadsAsync("a1", "new");
+    }
+
     /// <summary>R20.14.</summary>
     [Theory]
     [InlineData(false)]

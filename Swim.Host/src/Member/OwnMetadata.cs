@@ -82,8 +82,8 @@ internal sealed class OwnMetadata(HostedMember member)
 
     /// <summary>R20.1: refuses tags that leave no room for the offer with which the member starts.</summary>
     /// <exception cref="ArgumentException">The offer does not fit beside the tags.</exception>
-    public void RequireRoomFor(MemberOffer offer) =>
-        Encode(_tags, _keys, (offer.WithoutAliases ?? offer).AsStrict(), "Tags");
+    public void RequireRoomFor(MemberOffer? offer) =>
+        Encode(_tags, _keys, (offer?.WithoutAliases ?? offer)?.AsStrict(), "Tags");
 
     /// <summary>Publishes the offer now, or as soon as the tags leave room for it.</summary>
     public void SetOffer(MemberOffer offer)

@@ -37,14 +37,7 @@ internal sealed class AssembledMember
     public AssembledMember(SwimNodeOptions options, Surroundings world, InstanceMaker create)
     {
         var identity = FirstIdentity(world.Advertised, world);
-
-        // All members can have the same list of seeds: each leaves out itself.
-        var given = options.Seeds.Where(seed =>
-            !world.Local.Equals(seed.Literal) && !identity.EndPoint.Equals(seed.Literal)
-        );
-        var seeds = given
-            .Union(world.Remembered?.Members.Select(at => SeedAddress.Parse($"{at}")) ?? [])
-            .ToArray();
+        var seeds = SeedsOf(options, world, identity);
         Member = Create(options, world, create, identity, seeds, out var signatures);
         var dialer = new SeedDialer(Member);
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
@@ -129,6 +122,20 @@ internal sealed class AssembledMember
 
     /// <summary>Says whether the member can take work, as far as its life decides that. Any thread may call it.</summary>
     public Readiness ReadReadiness() => Member.Life.Now.Readiness;
+
+    /// <summary>Returns the configured and the remembered seeds. All members can have the same list, because each leaves out itself.</summary>
+    private static SeedAddress[] SeedsOf(
+        SwimNodeOptions options,
+        Surroundings world,
+        NodeIdentity identity
+    ) =>
+        [
+            .. options
+                .Seeds.Where(seed =>
+                    !world.Local.Equals(seed.Literal) && !identity.EndPoint.Equals(seed.Literal)
+                )
+                .Union(world.Remembered?.Members.Select(at => SeedAddress.Parse($"{at}")) ?? []),
+        ];
 
     private static HostedMember Create(
         SwimNodeOptions options,

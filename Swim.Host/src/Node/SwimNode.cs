@@ -58,12 +58,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 Context.StopClock
             );
             _parts = new AssembledMember(options, world, create);
-
-            if (options.HasMessages && messenger.Offer is { } offer)
-            {
-                Member.Metadata.RequireRoomFor(offer);
-            }
-
+            Member.Metadata.RequireRoomFor(messenger.Offer);
             FollowProviders(options);
             Stop = Context.Attach(
                 new OwnMember(_parts, _loop.Post, Context.SharedQueue),
@@ -81,10 +76,15 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
         Keys = new NodeKeys(_loop, _parts, WaitForJoinAsync());
         _fetched = WaitForLifeAsync(life => life.HasState);
+        Begin(isOfService: ofService is not null);
+    }
+
+    private void Begin(bool isOfService)
+    {
         RunningNodes.Add(this);
 
         // A service first adds its own pages, to which those of the extensions yield.
-        if (ofService is null)
+        if (!isOfService)
         {
             Context.Start(this);
         }

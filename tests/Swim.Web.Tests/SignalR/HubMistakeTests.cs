@@ -56,13 +56,16 @@ public sealed class HubMistakeTests : HubFarm
     }
 
     [Fact]
-    public async Task A_member_with_Streams_off_serves_its_clients_without_a_warning()
+    public async Task A_member_with_the_packets_of_foca_logs_an_error_and_serves_its_own_clients()
     {
         var server = Own(
             new HubServer(signalR =>
             {
                 OnSwim(null)(signalR);
-                signalR.Services.AddSwim(options => options.Streams = false);
+                var foca = Foca.FocaProtocol.ForNodes(Foca.FocaFormat.Postcard);
+                signalR.Services.AddSwim(options =>
+                    options.ConfigureNode = node => node with { WireProtocol = foca }
+                );
             })
         );
         var client = await ConnectAsync(await server.StartAsync());
@@ -70,7 +73,7 @@ public sealed class HubMistakeTests : HubFarm
         await server.Clients.All.SendAsync("Text", "hello", Deadline.Token);
 
         await client.ExpectAsync("hello");
-        Assert.Empty(server.Warnings);
+        Assert.Equal(209, Assert.Single(server.Warnings).Id.Id);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ internal sealed class MemberJobs(IMemberContext member)
     private ExtensionDriver<RunCalls>? _calls;
 
     /// <summary>Whether the member can call the others.</summary>
-    public bool HasPort => member.Options is { Streams: true };
+    public bool HasPort => member.Options is { HasMessages: true };
 
     public SpreadHint SpreadHint { get; } = new(member);
 

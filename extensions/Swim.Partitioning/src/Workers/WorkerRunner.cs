@@ -147,7 +147,7 @@ internal sealed class WorkerRunner : LeasedExtension
 
     private void Open()
     {
-        if (Member.Options is not { Streams: true })
+        if (Member.Options is not { HasMessages: true })
         {
             _refusal = "They need leases, and so messages. Turn the setting Streams on";
             return;
