@@ -4,8 +4,7 @@ using System.Globalization;
 namespace Swim.Host;
 
 /// <summary>
-/// A member's offer: the protocols that it supports, and the topics that it receives and publishes (R20.1). The offer travels as a reserved tag, because
-/// earlier releases would read bytes that are appended to the metadata as keys.
+/// A member's offer: the protocols that it supports, and the topics that it receives and publishes (R20.1). The offer travels as a reserved tag.
 /// </summary>
 /// <param name="Capabilities">The names of the protocols that the member supports.</param>
 /// <param name="Subscriptions">The names that the member receives, each with a serial number that changes when the member subscribes again.</param>
@@ -26,7 +25,7 @@ internal sealed record MemberOffer(
 
     private const string Version = "v1";
 
-    // These words are not listed as capabilities, because earlier releases refuse an offer with more capabilities than the application alone may have.
+    // These words are not listed as capabilities, because the application alone may use all the capabilities that an offer can have.
     private const string DatagramsWord = "udp";
     private const string ReplaceableWord = "joint";
     private const string StrictWord = "strict";
