@@ -19,8 +19,11 @@ internal sealed class FullService : TestWebHost
 
     public FullService(FullService? seed = null, Action<ISwimBuilder>? configure = null)
     {
-        // The instances have no user profile, so that no test uses the keys there.
-        Builder.Services.AddSingleton(new Web.DataProtection.DefaultFolder(null));
+        // Each instance has its own user profile, as on its own machine.
+        Builder.Services.AddSingleton(_ => new Folder());
+        Builder.Services.AddSingleton(provider => new Web.DataProtection.DefaultFolder(
+            provider.GetRequiredService<Folder>()["profile"]
+        ));
         var services = Builder.Services;
         services.AddSingleton(Runs);
         services.AddHealthChecks().AddCheck("database", () => HealthCheckResult.Healthy(), ["ready"]);
