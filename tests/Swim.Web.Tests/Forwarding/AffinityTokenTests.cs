@@ -8,7 +8,7 @@ using Swim.Web.Tests.Forwarding.Support;
 namespace Swim.Web.Tests.Forwarding;
 
 /// <summary>
-/// The texts in which release 0.1.0-alpha.0.887 writes and reads the token of an instance. Clients keep them during an upgrade, and show
+/// The texts of the token of an instance. Clients keep them during an upgrade, and show
 /// them to instances of either release, so a test that fails here is never corrected by changing its text.
 /// </summary>
 [Trait("Tier", "Slow")]

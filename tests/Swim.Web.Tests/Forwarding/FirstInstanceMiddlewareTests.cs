@@ -136,57 +136,6 @@ public sealed class FirstInstanceMiddlewareTests
         Assert.Equal($"200 {text}", await answer);
     }
 
-    [Theory]
-    [InlineData("right", 5, false)]
-    [InlineData("right", 100_000, false)]
-    [InlineData("wrong", 5, false)]
-    [InlineData("right", 5, true)]
-    [InlineData("right", 100_000, true)]
-    [InlineData("wrong", 5, true)]
-    [Trait("Tier", "Slow")]
-    public async Task The_middleware_checks_a_request_for_an_owner_of_an_earlier_release(
-        string key,
-        int length,
-        bool movesThere
-    )
-    {
-        using var closed = new ClosedPort();
-        await using var shards = WithGuardAtFirst(setting: null, readsBody: true);
-        var (entry, current) = await shards.StartPairAsync();
-        current.Services.GetRequiredService<IOptions<OwnerForwardingOptions>>().Value.Address = closed.Url;
-        var earlier = await shards.StartAsync(
-            forwards: false,
-            swim => swim.AddMessageHandler(HopTicket.CallName, IssueAsync)
-        );
-        await shards.AssignAsync(movesThere ? current : earlier, entry);
-        var text = new string('x', length);
-
-        var answer = shards.PostAsync(entry, $"/carts/7?key={key}", new StringContent(text)).TextAsync();
-
-        if (movesThere)
-        {
-            await entry.RetriesAsync("unreachable");
-            await shards.AssignAsync(earlier, entry);
-        }
-
-        Assert.Equal(key == "right" ? $"200 c:{text}" : "403 ", await answer);
-
-        // The ticket has no end points, and the server takes the request without looking at its signature.
-        static ValueTask IssueAsync(IServiceProvider services, SwimMessage call, CancellationToken stop)
-        {
-            var addresses = services
-                .GetRequiredService<IServer>()
-                .Features.Get<IServerAddressesFeature>()!
-                .Addresses;
-            var application = services.GetRequiredService<IHostEnvironment>().ApplicationName;
-            call.Reply(
-                new HopTicket(1, new byte[32], [.. addresses], application),
-                HopTicketJson.Default.HopTicket
-            );
-            return ValueTask.CompletedTask;
-        }
-    }
-
     [Fact]
     public async Task The_middleware_checks_a_request_whose_listener_has_no_counterpart_at_the_owner()
     {

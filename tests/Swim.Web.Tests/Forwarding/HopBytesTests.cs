@@ -7,29 +7,32 @@ using Swim.Yarp;
 
 namespace Swim.Web.Tests.Forwarding;
 
-/// <summary>The ticket and the description of a client's connection, as release 0.1.0-alpha.0.1036 writes and reads them.</summary>
+/// <summary>The ticket and the description of a client's connection, as instances write and read them.</summary>
 public sealed class HopBytesTests
 {
-    private static readonly HopTicket Ticket = new(7, [1, 2, 3], ["http://10.0.0.2:80", null], "shop");
+    private static readonly HopTicket Ticket = new(
+        7,
+        [1, 2, 3],
+        ["http://10.0.0.2:80", null],
+        "shop",
+        ["[::]:80", "127.0.0.1:9090"]
+    );
 
-    [Theory]
-    [InlineData(null, "")]
-    [InlineData("[::]:80 127.0.0.1:9090", ""","EndPoints":["[::]:80","127.0.0.1:9090"]""")]
-    public void A_ticket_lists_the_listeners_of_its_issuer(string? endPoints, string lastField)
+    [Fact]
+    public void A_ticket_lists_the_listeners_of_its_issuer()
     {
-        var ticket = Ticket with { EndPoints = endPoints?.Split(' ') };
-        var json =
-            $$"""{"Id":7,"Secret":"AQID","Listeners":["http://10.0.0.2:80",null],"Application":"shop"{{lastField}}}""";
+        const string Json =
+            """{"Id":7,"Secret":"AQID","Listeners":["http://10.0.0.2:80",null],"Application":"shop","EndPoints":["[::]:80","127.0.0.1:9090"]}""";
 
-        Assert.Equal(json, JsonSerializer.Serialize(ticket, HopTicketJson.Default.HopTicket));
-        Assert.Equivalent(ticket, HopTicket.Read(Encoding.UTF8.GetBytes(json)), strict: true);
+        Assert.Equal(Json, JsonSerializer.Serialize(Ticket, HopTicketJson.Default.HopTicket));
+        Assert.Equivalent(Ticket, HopTicket.Read(Encoding.UTF8.GetBytes(Json)), strict: true);
     }
 
     [Fact]
     public void The_connection_of_a_client_is_signed_JSON()
     {
         const string Header =
-            """{"Id":"c1","Local":"10.0.0.2:443","Tls":{"Protocol":12288,"NegotiatedCipherSuite":4865,"HostName":"shop","Cipher":1,"CipherStrength":2,"Hash":3,"HashStrength":4,"KeyExchange":5,"KeyExchangeStrength":6},"Certificate":"BAU=","Items":{"zone":"sdmz","port":"i2","open":"bTrue"},"MayForward":true} 7f9fa729d908249d4709c8a9a4e67fb932bddd752aa04bcde8f925fb436a38df""";
+            """{"Id":"c1","Local":"10.0.0.2:443","Tls":{"Protocol":12288,"NegotiatedCipherSuite":4865,"HostName":"shop","Cipher":1,"CipherStrength":2,"Hash":3,"HashStrength":4,"KeyExchange":5,"KeyExchangeStrength":6},"Certificate":"BAU=","Items":{"zone":"sdmz","port":"i2","open":"bTrue"},"Marks":{}} e9dabd5a7a84642318131c15b28bbfd2173a9b70704f1a62b6eaa545430de6b6""";
         var hop = new Hop(Ticket.Id, "https", Client: null, "00ff");
         var items = new ConnectionItems(null)
         {
@@ -56,11 +59,9 @@ public sealed class HopBytesTests
             "10.0.0.2:443",
             handshake,
             [4, 5],
-            ConnectionItems.Describe(items)
-        )
-        {
-            MayForward = true,
-        };
+            ConnectionItems.Describe(items),
+            []
+        );
         using var sent = new HttpRequestMessage();
         var received = new DefaultHttpContext { Request = { Headers = { ["Swim-Connection"] = Header } } };
 
@@ -76,6 +77,7 @@ public sealed class HopBytesTests
             {
                 Certificate = connection.Certificate,
                 Items = connection.Items,
+                Carried = connection.Carried,
             }
         );
     }

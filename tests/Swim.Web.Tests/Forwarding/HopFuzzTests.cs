@@ -27,7 +27,7 @@ public sealed class HopFuzzTests
             randomSeed =>
             {
                 var random = new Random(randomSeed);
-                var signed = Hop.Sign(_issuer.Issue([], "shop"), "GET", _request);
+                var signed = Hop.Sign(_issuer.Issue([], "shop", []), "GET", _request);
                 byte[][] valid = [Encoding.Latin1.GetBytes($"{signed}")];
 
                 for (var round = 0; round < 3000; round++)
@@ -54,14 +54,15 @@ public sealed class HopFuzzTests
             randomSeed =>
             {
                 var random = new Random(randomSeed);
-                var ticket = _issuer.Issue([], "shop");
+                var ticket = _issuer.Issue([], "shop", []);
                 var hop = Hop.Sign(ticket, "GET", _request);
                 var signed = new ClientConnection(
                     "1",
                     "10.0.0.1:80",
                     ClientHandshake.None,
                     [1, 2],
-                    new() { ["zone"] = "sa" }
+                    new() { ["zone"] = "sa" },
+                    []
                 );
                 using var message = new HttpRequestMessage();
                 signed.Write(message, hop, ticket.Signer);
@@ -97,11 +98,9 @@ public sealed class HopFuzzTests
                     7,
                     new byte[32],
                     ["http://10.0.0.1:80", null, "https://[2001:db8::2]:443"],
-                    "shop"
-                )
-                {
-                    EndPoints = ["0.0.0.0:80", "[::1]:443"],
-                };
+                    "shop",
+                    ["0.0.0.0:80", "[::1]:443"]
+                );
                 byte[][] valid =
                 [
                     JsonSerializer.SerializeToUtf8Bytes(issued, HopTicketJson.Default.HopTicket),
@@ -113,7 +112,7 @@ public sealed class HopFuzzTests
                     if (TryRead(Damage.OfAny(valid, random)) is { } ticket)
                     {
                         Assert.NotNull(Hop.Parse($"{Hop.Sign(ticket, "GET", _request)}"));
-                        Assert.All(ticket.EndPoints ?? [], text => IPEndPoint.Parse(text));
+                        Assert.All(ticket.EndPoints, text => IPEndPoint.Parse(text));
                         var address = OwnListeners.Choose(ticket.Listeners, 0, "https");
                         Assert.True(
                             address is null || Uri.TryCreate(address, UriKind.Absolute, out _),

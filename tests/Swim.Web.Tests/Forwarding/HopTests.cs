@@ -26,12 +26,34 @@ public sealed class HopTests
         Assert.Equal(1, shard.Requests("unauthenticated"));
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("""{"Id":"1","Local":null,"Tls":null,"Certificate":"","Items":null,"Marks":{}} 00ff""")]
+    [Trait("Tier", "Slow")]
+    public async Task R29_4_A_signed_hop_without_a_signed_connection_does_not_run(string? connection)
+    {
+        await using var shards = new Shards();
+        var shard = await shards.StartAsync();
+        var ticket = shard.Services.GetRequiredService<TicketIssuer>().Issue([], "", []);
+        var context = new DefaultHttpContext { Request = { Scheme = "http", Path = "/echo/7" } };
+        var headers = shards.Client.DefaultRequestHeaders;
+        headers.Add(Hop.HeaderName, $"{Hop.Sign(ticket, "POST", new ArrivedRequest(context))}");
+
+        if (connection is not null)
+        {
+            headers.TryAddWithoutValidation("Swim-Connection", connection);
+        }
+
+        Assert.StartsWith("421 ", await shards.PostAsync(shard, "/echo/7").TextAsync());
+        Assert.Empty(shard.Handled);
+    }
+
     [Fact]
     public void R29_3_A_signature_holds_only_for_its_own_request_issuer_and_lifetime()
     {
         var clock = new FakeTimeProvider();
         var issuer = new TicketIssuer(clock);
-        var ticket = issuer.Issue([], "shop");
+        var ticket = issuer.Issue([], "shop", []);
         var context = new DefaultHttpContext
         {
             Request = { Scheme = "http", Path = "/carts/7" },

@@ -57,25 +57,22 @@ internal sealed class ArrivalFilter(
         }
 
         context = Substitute.Restrict(context);
-
-        if (context.Features.Get<ClientConnection>() is { MayForward: true })
-        {
-            await HandleClientAsync(context, next).ConfigureAwait(false);
-            return;
-        }
-
         context.Features.Set(hop);
         CountedHeader.Read(context, hop, signer);
         _affinity?.Accept(context);
         await next(context).ConfigureAwait(false);
     }
 
-    /// <summary>Returns false if the description of the client's connection is damaged.</summary>
+    /// <summary>Returns false if the description of the client's connection is missing, unsigned or damaged.</summary>
     private async ValueTask<bool> TrySubstituteAsync(HttpContext context, Hop hop, HopSigner signer)
     {
         try
         {
-            var connection = ClientConnection.Extract(context.Request, hop, signer);
+            if (ClientConnection.Extract(context.Request, hop, signer) is not { } connection)
+            {
+                return false;
+            }
+
             await Substitute.ApplyAsync(context, hop, connection).ConfigureAwait(false);
             context.Features.Set(connection);
             return true;

@@ -21,19 +21,14 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
 
     /// <param name="context">A forwarded request.</param>
     /// <param name="hop">The request's hop header, whose signature has been verified.</param>
-    /// <param name="connection">The client's connection; null if the first instance is of an earlier release.</param>
+    /// <param name="connection">The client's connection.</param>
     /// <exception cref="CryptographicException">The client's certificate cannot be read.</exception>
-    public async ValueTask ApplyAsync(HttpContext context, Hop hop, ClientConnection? connection)
+    public async ValueTask ApplyAsync(HttpContext context, Hop hop, ClientConnection connection)
     {
         context.Request.Scheme = hop.Scheme;
         context.Connection.RemoteIpAddress = hop.Client?.Address;
         context.Connection.RemotePort = hop.Client?.Port ?? 0;
-        context.Features.Set<IConnectionItemsFeature>(new ConnectionItems(connection?.Items));
-
-        if (connection is null)
-        {
-            return;
-        }
+        context.Features.Set<IConnectionItemsFeature>(new ConnectionItems(connection.Items));
 
         var local = connection.LocalEndPoint;
         context.Connection.Id = connection.Id;
@@ -60,7 +55,7 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
         ForwardedTransport.Install(context);
         var features = new ForwardedFeatures(
             context.Features,
-            context.Features.Get<ClientConnection>()?.Carried,
+            context.Features.GetRequiredFeature<ClientConnection>().Carried,
             telemetry
         );
 

@@ -11,11 +11,11 @@ namespace Swim.Yarp;
 /// describes the connection from the forwarding instance. This collection returns a copy of the client's feature instead, or nothing.
 /// </summary>
 /// <param name="server">The server's collection, which enumerates only the features of the request itself.</param>
-/// <param name="carried">The features that the application has set on the client's connection; null if the forwarding instance does not send them.</param>
+/// <param name="carried">The features that the application has set on the client's connection.</param>
 /// <param name="telemetry">Is told of each hidden feature that the application asks for.</param>
 internal sealed class ForwardedFeatures(
     IFeatureCollection server,
-    Dictionary<string, CarriedFeature?>? carried,
+    Dictionary<string, CarriedFeature?> carried,
     ForwardingTelemetry telemetry
 ) : IFeatureCollection
 {
@@ -88,12 +88,6 @@ internal sealed class ForwardedFeatures(
             }
 
             return null;
-        }
-
-        // An earlier release sends no features. Hiding them all would let in the clients that a listener's feature keeps out.
-        if (carried is null)
-        {
-            return own;
         }
 
         if (!carried.TryGetValue($"{key}", out var content))

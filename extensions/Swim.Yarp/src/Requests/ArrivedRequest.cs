@@ -83,11 +83,9 @@ internal sealed class ArrivedRequest(HttpContext context)
             local?.ToString(),
             context.Features.Get<ITlsHandshakeFeature>() is { } tls ? ClientHandshake.Of(tls) : null,
             _tls?.ClientCertificate?.RawData ?? [],
-            ConnectionItems.Describe(context.Features.Get<IConnectionItemsFeature>())
-        )
-        {
-            Carried = CarriedFeatures.Describe(context),
-        };
+            ConnectionItems.Describe(context.Features.Get<IConnectionItemsFeature>()),
+            CarriedFeatures.Describe(context)
+        );
 
     /// <summary>Undoes what middleware has changed of the parts that YARP reads.</summary>
     public void Restore()

@@ -9,8 +9,8 @@ namespace Swim.Yarp;
 
 /// <summary>One attempt to send a request to an owner. It writes the request for YARP, and records whether the request was sent or refused.</summary>
 /// <param name="ticket">The owner's ticket.</param>
-/// <param name="connection">The client's connection; null for an owner of an earlier release, which would not read it.</param>
-internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientConnection? connection)
+/// <param name="connection">The client's connection.</param>
+internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientConnection connection)
     : HttpTransformer
 {
     private static readonly HttpRequestOptionsKey<HopAttempt> OptionKey = new(nameof(HopAttempt));
@@ -75,7 +75,7 @@ internal sealed class HopAttempt(HopTicket ticket, HopRequest request, ClientCon
         _hop = Hop.Sign(ticket, proxyRequest.Method.Method, request.Arrived);
         proxyRequest.Headers.TryAddWithoutValidation(Hop.HeaderName, $"{_hop}");
         CountedHeader.Write(proxyRequest, httpContext, _hop, ticket.Signer);
-        connection?.Write(proxyRequest, _hop, ticket.Signer);
+        connection.Write(proxyRequest, _hop, ticket.Signer);
         proxyRequest.Headers.Remove(HeaderNames.Expect);
 
         if (request is { IsWebSocket: false, Body.IsStreamed: true })

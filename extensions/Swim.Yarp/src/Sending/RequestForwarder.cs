@@ -50,14 +50,14 @@ internal sealed class RequestForwarder(
     private NodeIdentity Self => _member.Snapshot!.Identity;
 
     /// <summary>
-    /// Whether the owner can authorize a request by its client's connection. The owner must read a <see cref="ClientConnection"/>, and have a counterpart of
+    /// Whether the owner can authorize a request by its client's connection. The owner must have a counterpart of
     /// the listener at which the request arrived. The first request for an owner waits for the owner's ticket.
     /// </summary>
     public async ValueTask<bool> CanJudgeAsync(NodeIdentity owner, ArrivedRequest arrived)
     {
         var asking = directory.Get(owner).GetTicketAsync();
         await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return asking is { IsCompletedSuccessfully: true, Result: { EndPoints: not null } ticket }
+        return asking is { IsCompletedSuccessfully: true, Result: var ticket }
             && (arrived.Local is null || CounterpartOf(arrived, owner, ticket) is not null);
     }
 
@@ -183,7 +183,7 @@ internal sealed class RequestForwarder(
     {
         if (identity == Self)
         {
-            return await SendToSelfAsync(request, mayForward: false).ConfigureAwait(false);
+            return await SendToSelfAsync(request).ConfigureAwait(false);
         }
 
         var owner = directory.Get(identity);
@@ -223,29 +223,15 @@ internal sealed class RequestForwarder(
             };
         }
 
-        // The key has moved to an owner of an earlier release, for which this instance's middleware must check the request after all.
-        if (
-            ticket.EndPoints is null
-            && request.Context.Features.Get<Diversion>() is { HasPassedMiddleware: false }
-        )
-        {
-            return await SendToSelfAsync(request, mayForward: true).ConfigureAwait(false);
-        }
-
-        return await SendAsync(
-                request,
-                identity,
-                owner,
-                ticket,
-                ConnectionFor(request.Arrived, identity, ticket)
-            )
+        var local = CounterpartOf(request.Arrived, identity, ticket) ?? request.Arrived.Local;
+        return await SendAsync(request, identity, owner, ticket, request.Arrived.ConnectionAt(local))
             .ConfigureAwait(false);
     }
 
-    private Task<Obstacle?> SendToSelfAsync(HopRequest request, bool mayForward)
+    private Task<Obstacle?> SendToSelfAsync(HopRequest request)
     {
-        var ticket = issuer.Issue([listeners.OfArrival(request.Context, request.Arrived.Scheme)], "");
-        var connection = request.Arrived.ConnectionAt(request.Arrived.Local) with { MayForward = mayForward };
+        var ticket = issuer.Issue([listeners.OfArrival(request.Context, request.Arrived.Scheme)], "", []);
+        var connection = request.Arrived.ConnectionAt(request.Arrived.Local);
         return SendAsync(request, Self, owner: null, ticket, connection);
     }
 
@@ -254,7 +240,7 @@ internal sealed class RequestForwarder(
         NodeIdentity identity,
         RemoteOwner? owner,
         HopTicket ticket,
-        ClientConnection? connection
+        ClientConnection connection
     )
     {
         var context = request.Context;
@@ -315,14 +301,9 @@ internal sealed class RequestForwarder(
         return null;
     }
 
-    private ClientConnection? ConnectionFor(ArrivedRequest arrived, NodeIdentity owner, HopTicket ticket) =>
-        ticket.EndPoints is null
-            ? null
-            : arrived.ConnectionAt(CounterpartOf(arrived, owner, ticket) ?? arrived.Local);
-
     private IPEndPoint? CounterpartOf(ArrivedRequest arrived, NodeIdentity owner, HopTicket ticket) =>
         arrived.Local is { } local
-            ? listeners.CounterpartOf(local, ticket.EndPoints!, owner.EndPoint.Address)
+            ? listeners.CounterpartOf(local, ticket.EndPoints, owner.EndPoint.Address)
             : null;
 
     /// <summary>

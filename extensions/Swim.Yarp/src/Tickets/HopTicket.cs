@@ -12,19 +12,19 @@ namespace Swim.Yarp;
 /// <param name="Secret">The key that signs each <see cref="Hop"/>.</param>
 /// <param name="Listeners">The addresses of the issuer in its server's order, with null for each that others cannot reach.</param>
 /// <param name="Application">The name of the issuer's application.</param>
-internal sealed record HopTicket(long Id, byte[] Secret, string?[] Listeners, string Application)
+/// <param name="EndPoints">The address and port of each listener of the issuer's server, in that server's order.</param>
+internal sealed record HopTicket(
+    long Id,
+    byte[] Secret,
+    string?[] Listeners,
+    string Application,
+    string[] EndPoints
+)
 {
     public const string CallName = "swim.forwarding.ticket/1";
 
     /// <summary>How long the issuer accepts a ticket. This also limits how long a member that has lost the cluster's keys can still forward.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
-
-    /// <summary>
-    /// The address and port of each listener of the issuer's server, in that server's order. It is null if the issuer is of an earlier
-    /// release, which does not read a <see cref="ClientConnection"/>.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public string[]? EndPoints { get; init; }
 
     [JsonIgnore]
     public HopSigner Signer => field ??= new(Id, Secret);
@@ -34,7 +34,7 @@ internal sealed record HopTicket(long Id, byte[] Secret, string?[] Listeners, st
     public static HopTicket Read(ReadOnlySpan<byte> reply) =>
         JsonSerializer.Deserialize(reply, HopTicketJson.Default.HopTicket) is { Id: >= 0 } ticket
         && ticket.Listeners.OfType<string>().All(OwnListeners.IsValid)
-        && (ticket.EndPoints ?? []).All(text => IPEndPoint.TryParse(text ?? "", out _))
+        && ticket.EndPoints.All(text => IPEndPoint.TryParse(text ?? "", out _))
             ? ticket
             : throw new JsonException("The reply is not a valid ticket.");
 }

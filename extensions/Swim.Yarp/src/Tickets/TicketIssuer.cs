@@ -25,15 +25,17 @@ internal sealed class TicketIssuer(TimeProvider clock)
     {
         var listeners = services.GetRequiredService<OwnListeners>();
         var application = services.GetRequiredService<IHostEnvironment>().ApplicationName;
-        var ticket = services.GetRequiredService<TicketIssuer>().Issue(listeners.ForOthers(), application);
-        call.Reply(ticket with { EndPoints = listeners.EndPoints() }, HopTicketJson.Default.HopTicket);
+        var ticket = services
+            .GetRequiredService<TicketIssuer>()
+            .Issue(listeners.ForOthers(), application, listeners.EndPoints());
+        call.Reply(ticket, HopTicketJson.Default.HopTicket);
         return ValueTask.CompletedTask;
     }
 
-    public HopTicket Issue(string?[] listeners, string application)
+    public HopTicket Issue(string?[] listeners, string application, string[] endPoints)
     {
         var id = Now;
-        return new HopTicket(id, Derive(id), listeners, application);
+        return new HopTicket(id, Derive(id), listeners, application, endPoints);
     }
 
     /// <summary>Returns the signer for a ticket's id; null if the ticket has expired.</summary>

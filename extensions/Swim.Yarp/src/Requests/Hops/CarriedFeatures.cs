@@ -44,7 +44,7 @@ internal static class CarriedFeatures
     private static readonly ConcurrentDictionary<Type, Dictionary<string, FieldInfo>?> PlainFields = [];
 
     /// <summary>The features of a request's client by their names, with null for each that cannot be copied.</summary>
-    public static Dictionary<string, CarriedFeature?>? Describe(HttpContext context)
+    public static Dictionary<string, CarriedFeature?> Describe(HttpContext context)
     {
         if (context.Features.Get<ClientConnection>() is { } forwarded)
         {

@@ -14,29 +14,22 @@ namespace Swim.Yarp;
 /// <param name="Tls">The handshake; null if the client used no TLS.</param>
 /// <param name="Certificate">The client's certificate; empty if it showed none.</param>
 /// <param name="Items">The simple values that connection middleware has stored; null if there are none.</param>
+/// <param name="Carried">What <see cref="CarriedFeatures"/> has found on the client's connection.</param>
 internal sealed record ClientConnection(
     string Id,
     string? Local,
     ClientHandshake? Tls,
     byte[] Certificate,
-    Dictionary<string, string>? Items
+    Dictionary<string, string>? Items,
+    [property: JsonPropertyName("Marks")] Dictionary<string, CarriedFeature?> Carried
 )
 {
     private static readonly SignedHeader Header = new("Swim-Connection");
 
-    /// <summary>Whether an instance has sent the request to itself, to handle it once more as a client's request.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool MayForward { get; init; }
-
-    /// <summary>What <see cref="CarriedFeatures"/> has found on the client's connection; null from an earlier release.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    [JsonPropertyName("Marks")]
-    public Dictionary<string, CarriedFeature?>? Carried { get; init; }
-
     [JsonIgnore]
     public IPEndPoint? LocalEndPoint => IPEndPoint.TryParse(Local ?? "", out var local) ? local : null;
 
-    /// <summary>Removes the header from a request. Returns null if the hop is from an earlier release, which sends none.</summary>
+    /// <summary>Removes the header from a request. Returns null if the header is missing, or if the sender of the hop has not signed it.</summary>
     /// <exception cref="JsonException">The header is signed, but has another form.</exception>
     public static ClientConnection? Extract(HttpRequest request, Hop hop, HopSigner signer) =>
         Header.Extract(request, hop, signer) is { } text

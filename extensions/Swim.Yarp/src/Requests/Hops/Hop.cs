@@ -97,7 +97,7 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
             : null;
     }
 
-    /// <summary>The key that a refusal names. An instance of release 0.1.0-alpha.0.698 names none.</summary>
+    /// <summary>The key that a refusal names; null for the refusal of a ticket.</summary>
     public static KeyHash? KeyIn(HttpResponseMessage refusal) =>
         refusal.Headers.NonValidated.TryGetValues(KeyHeaderName, out var values)
         && ulong.TryParse(values.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var value)

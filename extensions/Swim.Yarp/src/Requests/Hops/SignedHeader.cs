@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 namespace Swim.Yarp;
 
 /// <summary>
-/// R29.4: a header that travels beside a <see cref="Hop"/>: <c>NAME: TEXT SIGNATURE</c>. The header has its own signature, because an instance of an earlier
-/// release would pass on a client's header of that name. The signature covers the hop's signature, so it fits no other request.
+/// R29.4: a header that travels beside a <see cref="Hop"/>: <c>NAME: TEXT SIGNATURE</c>.
+/// The header's own signature covers the hop's signature, so it fits no other request.
 /// </summary>
 internal sealed class SignedHeader(string name)
 {
