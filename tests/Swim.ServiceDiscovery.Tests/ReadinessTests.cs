@@ -64,33 +64,24 @@ public sealed class ReadinessTests
 
         health.Status = HealthStatus.Unhealthy;
 
-        // Callers of earlier releases read only the service tag.
         await first.HasTagsAsync("service.catalog", "not-ready");
         await second.HasTagsAsync("service.catalog", "not-ready");
         await caller.FindsAsync("http://catalog", first.Address, second.Address);
     }
 
     [Fact]
-    public async Task Callers_of_earlier_releases_see_an_unready_instance_only_while_no_other_is_ready()
+    public async Task An_unready_instance_keeps_its_service_tag_beside_a_ready_instance()
     {
         await using var peers = new Peers();
-        var other = peers.Start(("service.catalog", "http://10.0.0.1:80"));
+        peers.Start(("service.catalog", "http://10.0.0.1:80"));
         await using var server = await StartAsync(peers, new Health { Status = HealthStatus.Unhealthy });
         await server.Cluster.WaitWhileJoiningAsync(Deadline.Token);
-        await server.HasTagsAsync("standby.catalog", "not-ready");
 
-        await other.UpdateTagsAsync(
-            Peers.ToTags(("service.catalog", "http://10.0.0.1:80"), ("draining", "true")),
-            Deadline.Token
-        );
         await server.HasTagsAsync("service.catalog", "not-ready");
-
-        await other.UpdateTagsAsync(Peers.ToTags(("service.catalog", "http://10.0.0.1:80")), Deadline.Token);
-        await server.HasTagsAsync("standby.catalog", "not-ready");
     }
 
     [Fact]
-    public async Task An_instance_on_standby_is_called_when_the_last_ready_one_leaves()
+    public async Task An_unready_instance_of_the_previous_release_is_called_when_the_last_ready_one_leaves()
     {
         await using var peers = new Peers();
         peers.Start(("standby.catalog", "http://10.0.0.1:80"), ("not-ready", "warm"));

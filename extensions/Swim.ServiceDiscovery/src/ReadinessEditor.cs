@@ -10,9 +10,10 @@ internal sealed class ReadinessEditor
     // The tags that this editor has written. An application can pass back tags that it has read, and only this set tells them from its own tags.
     private readonly HashSet<KeyValuePair<string, string>> _written = [];
 
-    public TagEditor For(ReadinessTags readiness) => tags => Edit(tags, readiness);
+    /// <param name="failing">The names of the failing checks; null if the member is ready.</param>
+    public TagEditor For(string? failing) => tags => Edit(tags, failing);
 
-    private void Edit(Dictionary<string, string> tags, ReadinessTags readiness)
+    private void Edit(Dictionary<string, string> tags, string? failing)
     {
         lock (_lock)
         {
@@ -21,33 +22,15 @@ internal sealed class ReadinessEditor
                 tags.Remove(handedBack.Key);
             }
 
-            if (readiness.Failing is { } failing)
+            if (failing is not null)
             {
                 // A check can have a name such as "off", which callers would read as "not-ready is off", that is, as ready.
                 var isUsable =
                     !tags.ContainsKey(ReadinessTags.NotReadyTag) && !ReadinessTags.IsDenial(failing);
-                Write(
-                    tags,
-                    isUsable ? ReadinessTags.NotReadyTag : ReadinessTags.ReservedNotReadyTag,
-                    failing
-                );
-            }
-
-            foreach (var service in readiness.Standby)
-            {
-                var standby = ServiceName.ToStandbyTag(service);
-
-                if (!tags.ContainsKey(standby) && tags.Remove(ServiceName.ToTag(service), out var addresses))
-                {
-                    Write(tags, standby, addresses);
-                }
+                var key = isUsable ? ReadinessTags.NotReadyTag : ReadinessTags.ReservedNotReadyTag;
+                tags[key] = failing;
+                _written.Add(new(key, failing));
             }
         }
-    }
-
-    private void Write(Dictionary<string, string> tags, string key, string value)
-    {
-        tags[key] = value;
-        _written.Add(new(key, value));
     }
 }

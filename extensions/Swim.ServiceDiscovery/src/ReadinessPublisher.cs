@@ -7,20 +7,18 @@ namespace Swim.ServiceDiscovery;
 /// <param name="Reason">Why, as the end of a sentence.</param>
 internal sealed record ReadinessFailure(string Check, string Reason);
 
-/// <summary>Keeps the <see cref="ReadinessTags"/> of an instance in line with its health checks and with the other members.</summary>
+/// <summary>Keeps the <see cref="ReadinessTags"/> of an instance in line with its health checks.</summary>
 /// <param name="failures">Returns the checks that fail now.</param>
-/// <param name="announced">Returns the names of the services that the instance announces.</param>
 /// <param name="stopChecks">Is cancelled when the member stops.</param>
 internal sealed partial class ReadinessPublisher(
     IExtensionEffects effects,
     Func<IReadOnlyList<ReadinessFailure>> failures,
-    Func<IEnumerable<string>> announced,
     CancellationTokenSource stopChecks,
     ILogger logger
 ) : Extension(effects)
 {
     private readonly ReadinessEditor _editor = new();
-    private ReadinessTags _published = ReadinessTags.Ready;
+    private string? _published;
     private bool _isPublishing;
     private bool _wasRefused;
     private bool _wasReady;
@@ -29,9 +27,9 @@ internal sealed partial class ReadinessPublisher(
     public TagEditor? EditFirstTags()
     {
         var failing = failures();
-        var first = Decide(failing);
+        var first = ReadinessTags.ValueFor(failing);
         NotePublished(first, failing);
-        return first.Failing is null ? null : _editor.For(first);
+        return first is null ? null : _editor.For(first);
     }
 
     /// <summary>Schedules a new decision on the tags, because a check has a new result. Any thread may call the method.</summary>
@@ -52,19 +50,19 @@ internal sealed partial class ReadinessPublisher(
         }
 
         var failing = failures();
-        var tags = Decide(failing);
+        var value = ReadinessTags.ValueFor(failing);
 
-        if (_wasRefused || !tags.IsSameAs(_published))
+        if (_wasRefused || value != _published)
         {
             _isPublishing = true;
             Effects.When(
-                Member.EditTagsAsync(_editor.For(tags)),
-                failure => Published(tags, failing, failure)
+                Member.EditTagsAsync(_editor.For(value)),
+                failure => Published(value, failing, failure)
             );
         }
     }
 
-    private void Published(ReadinessTags tags, IReadOnlyList<ReadinessFailure> failing, Exception? failure)
+    private void Published(string? value, IReadOnlyList<ReadinessFailure> failing, Exception? failure)
     {
         _isPublishing = false;
 
@@ -73,12 +71,12 @@ internal sealed partial class ReadinessPublisher(
 
         if (failure is null)
         {
-            NotePublished(tags, failing);
+            NotePublished(value, failing);
         }
         else if (failure is ArgumentException)
         {
             LogNotPublished(logger, failure.Message);
-            _published = tags;
+            _published = value;
         }
         else if (!_wasRefused)
         {
@@ -89,28 +87,21 @@ internal sealed partial class ReadinessPublisher(
         Publish();
     }
 
-    private ReadinessTags Decide(IReadOnlyList<ReadinessFailure> failing) =>
-        ReadinessTags.Of(
-            [.. failing.Select(failure => failure.Check)],
-            announced(),
-            View.Phase == MemberPhase.Joined ? View.Snapshot : null
-        );
-
-    private void NotePublished(ReadinessTags tags, IReadOnlyList<ReadinessFailure> failing)
+    private void NotePublished(string? value, IReadOnlyList<ReadinessFailure> failing)
     {
-        if (tags.Failing is null && _published.Failing is not null)
+        if (value is null && _published is not null)
         {
             LogReady(logger);
         }
-        else if (tags.Failing != _published.Failing)
+        else if (value != _published)
         {
             var reasons = string.Join("; ", failing.Select(failure => $"{failure.Check} {failure.Reason}"));
             Action<ILogger, string> log = _wasReady ? LogNoLongerReady : LogNotReadyYet;
             log(logger, reasons);
         }
 
-        _wasReady |= tags.Failing is null;
-        _published = tags;
+        _wasReady |= value is null;
+        _published = value;
     }
 
     [LoggerMessage(

@@ -7,12 +7,7 @@ using Swim.Host;
 namespace Swim.ServiceDiscovery;
 
 /// <summary>Chooses and starts the health checks of an instance that announces services, before its member starts.</summary>
-internal sealed partial class ReadinessService(
-    IServiceProvider services,
-    string cluster,
-    Func<IEnumerable<string>> announced,
-    ILogger logger
-)
+internal sealed partial class ReadinessService(IServiceProvider services, string cluster, ILogger logger)
 {
     private static readonly TimeSpan DefaultPeriod = TimeSpan.FromSeconds(5);
 
@@ -34,13 +29,7 @@ internal sealed partial class ReadinessService(
         }
 
         var stopping = new CancellationTokenSource();
-        var driver = _member.Attach(effects => new ReadinessPublisher(
-            effects,
-            Failures,
-            announced,
-            stopping,
-            logger
-        ));
+        var driver = _member.Attach(effects => new ReadinessPublisher(effects, Failures, stopping, logger));
 
         foreach (var check in _checks)
         {

@@ -23,10 +23,7 @@ internal static partial class ServiceName
     /// <summary>The name in the key of a tag; null if the tag is about something else.</summary>
     public static string? FromTag(string key) => After("service.", key);
 
-    /// <summary>The key of the tag that has the addresses of the service while the member is not ready, and another is.</summary>
-    public static string ToStandbyTag(string name) => $"standby.{name}";
-
-    /// <summary>The name in the key of a standby tag; null if the tag is about something else.</summary>
+    /// <summary>The name in the key of a standby tag of the previous release; null if the tag is about something else.</summary>
     public static string? FromStandbyTag(string key) => After("standby.", key);
 
     private static string? After(string prefix, string key)

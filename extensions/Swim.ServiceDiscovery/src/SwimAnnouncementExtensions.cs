@@ -81,16 +81,8 @@ public static class SwimAnnouncementExtensions
         Announcements Announced(IServiceProvider provider) =>
             provider.GetRequiredKeyedService<Announcements>(cluster);
 
-        ReadinessService Readiness(IServiceProvider provider)
-        {
-            var announced = Announced(provider);
-            return new(
-                provider,
-                cluster,
-                () => announced.Addresses.Keys,
-                provider.GetMemberContext(cluster).CreateLogger(LoggerOf(provider))
-            );
-        }
+        ReadinessService Readiness(IServiceProvider provider) =>
+            new(provider, cluster, provider.GetMemberContext(cluster).CreateLogger(LoggerOf(provider)));
     }
 
     private static ILogger LoggerOf(IServiceProvider services) =>
