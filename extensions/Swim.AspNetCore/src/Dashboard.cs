@@ -13,15 +13,6 @@ namespace Swim.AspNetCore;
 /// <summary>One mapped dashboard: its endpoints, and the monitor behind them.</summary>
 internal sealed class Dashboard
 {
-    // The first words of the paths that release 0.1.0-alpha.0.459 had. These routes keep their rank, and all others are a YieldingRoute.
-    private static readonly string[] EstablishedWords =
-    [
-        "",
-        .. "status members events probes messages counters stream keys why beliefs leave publish query".Split(),
-        .. "alarms.js app.js cluster.js link.js member.js members.js plots.js polling.js route.js".Split(),
-        .. "svg.js tags.js timeline.js trouble.js words.js pages.css parts.css swim.css icon.svg".Split(),
-    ];
-
     private readonly SwimDashboardOptions _options;
     private readonly Lazy<DashboardMonitor> _monitor;
     private readonly CancellationToken _stopping;
@@ -211,17 +202,7 @@ internal sealed class Dashboard
         string[] methods,
         RouteKind kind,
         RequestDelegate handle
-    )
-    {
-        if (EstablishedWords.Contains(path.Split('/')[0]))
-        {
-            endpoints.MapMethods(path, methods, Guarded(kind, handle));
-        }
-        else
-        {
-            YieldingRoute.Map(endpoints, path, methods, Guarded(kind, handle));
-        }
-    }
+    ) => endpoints.MapMethods(path, methods, Guarded(kind, handle));
 
     private void GetJson<T>(
         IEndpointRouteBuilder endpoints,
