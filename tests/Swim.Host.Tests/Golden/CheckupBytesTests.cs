@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Golden;
 
-/// <summary>A member's answer to the doctor, as release 0.1.0-alpha.0.1036 writes and reads it.</summary>
+/// <summary>A member's answer to the doctor.</summary>
 public sealed class CheckupBytesTests
 {
     private const string Member = "04 0a000002 1f0a 0000000000000009";
@@ -22,13 +22,9 @@ public sealed class CheckupBytesTests
         Advice = [new("no-affinity", IsCause: false, "Hub")],
     };
 
-    [Theory]
-    [InlineData("", Hints)]
-    [InlineData(Member, Hints)]
-    [InlineData("ff", $"{Hints} {Warning}")]
-    [InlineData($"{Member} ff", $"{Hints} {Warning}")]
-    public void Warnings_follow_the_hints_if_the_question_asks_for_them(string question, string answer) =>
-        GoldenBytes.AssertEqual(answer, Report.AnswerTo(GoldenBytes.Parse(question)).Encode().Span);
+    [Fact]
+    public void Warnings_follow_the_hints() =>
+        GoldenBytes.AssertEqual($"{Hints} {Warning}", Report.Encode().Span);
 
     [Fact]
     public void Warnings_are_read_apart_from_hints()

@@ -25,13 +25,13 @@ internal sealed class Checkup(
     // How often an Announce is sent at most. It is unlikely that this many datagrams are all lost by chance.
     private const int Rounds = 6;
 
-    private readonly List<Action<CheckupReport>> _askers = [];
+    private readonly List<Action<ReadOnlyMemory<byte>>> _askers = [];
     private readonly Dictionary<NodeIdentity, FailedCarriers> _unanswered = [];
     private int _tried;
     private int _round;
 
     /// <summary>Starts a checkup, and passes the report to the callback in a later tick. Callers that ask while a checkup runs share its report.</summary>
-    public void Answer(ReadOnlyMemory<byte> question, Action<ReadOnlyMemory<byte>> answer)
+    public void Answer(Action<ReadOnlyMemory<byte>> answer)
     {
         if (_askers.Count == 0)
         {
@@ -42,7 +42,7 @@ internal sealed class Checkup(
 
         if (_askers.Count < MaxWaitingAskers)
         {
-            _askers.Add(report => answer(report.AnswerTo(question.Span).Encode()));
+            _askers.Add(answer);
         }
     }
 
@@ -126,7 +126,7 @@ internal sealed class Checkup(
             Advice = AdviceOf(readAdvice()),
         };
         _unanswered.Clear();
-        _askers.ForEach(asker => asker(report));
+        _askers.ForEach(asker => asker(report.Encode()));
         _askers.Clear();
     }
 

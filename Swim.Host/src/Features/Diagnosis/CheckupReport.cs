@@ -27,7 +27,7 @@ internal sealed record CheckupReport(
 )
 {
     /// <summary>
-    /// The byte that follows the identities in a question to ask for advice too. It is no valid identity, so members of earlier releases ignore it.
+    /// The byte that follows the identities in a question, and is no valid identity. Members of the previous release report advice only if they find this byte.
     /// </summary>
     public const byte AdviceWish = 0xFF;
 
@@ -46,20 +46,6 @@ internal sealed record CheckupReport(
 
     /// <summary>The findings of the checks that are only advice.</summary>
     public IReadOnlyList<CheckupFinding> Advice { get; init; } = [];
-
-    /// <summary>Leaves out the advice unless the question asks for it, because the doctor of an earlier release would take it for a problem.</summary>
-    public CheckupReport AnswerTo(ReadOnlySpan<byte> question)
-    {
-        var length = 0;
-
-        while (NodeIdentityCodec.TryDecodeIdentity(question, ref length, out _))
-        {
-            question = question[length..];
-            length = 0;
-        }
-
-        return question is [AdviceWish, ..] ? this : this with { Advice = [] };
-    }
 
     /// <summary>
     /// Encodes the report, and omits the texts that do not fit. All ids are kept. Earlier findings get room before later findings, and hints before advice.

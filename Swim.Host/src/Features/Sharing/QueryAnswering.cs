@@ -6,11 +6,9 @@ internal sealed record AnswerQuery(QueryHandler Handler, ClusterQuery Query, Tim
 
 /// <summary>Answers the queries of other members and of this one (R17.3).</summary>
 /// <param name="member">The member.</param>
-/// <param name="beginCheckup">Has the member check itself, and calls back with the answer to a question in a later tick.</param>
-internal sealed class QueryAnswering(
-    HostedMember member,
-    Action<ReadOnlyMemory<byte>, Action<ReadOnlyMemory<byte>>> beginCheckup
-) : Feature
+/// <param name="beginCheckup">Has the member check itself, and calls back with the report in a later tick.</param>
+internal sealed class QueryAnswering(HostedMember member, Action<Action<ReadOnlyMemory<byte>>> beginCheckup)
+    : Feature
 {
     /// <summary>The query of <c>swim doctor</c>. It has the identities of the members that are to answer, like that for beliefs.</summary>
     public const string CheckupQueryName = SharedItem.ReservedPrefix + "doctor";
@@ -39,7 +37,7 @@ internal sealed class QueryAnswering(
         }
         else if (query.Name == CheckupQueryName && BeliefsFormat.IsAsked(query.Payload.Span, member.Identity))
         {
-            beginCheckup(query.Payload, report => Answer(item, CheckupQueryName, report, null));
+            beginCheckup(report => Answer(item, CheckupQueryName, report, null));
         }
         else if (HandlerOf(query) is { } handler && _waiting.Count < member.Options.EventQueueCapacity)
         {

@@ -31,16 +31,15 @@ public sealed class CheckupTests : ChannelTest
     }
 
     [Fact]
-    public void Advice_is_reported_only_to_a_doctor_that_asks_for_it_and_never_as_a_finding()
+    public void Advice_is_reported_and_is_no_finding()
     {
         var all = Cluster.Form(2);
         all[1].Process.Context.Checks.Set(ProductionCheck.NoAffinity, "Call it.");
 
-        var forEarlier = Examine(all)[all[1].Identity];
-        var forCurrent = Examine(all, wishes: [CheckupReport.AdviceWish])[all[1].Identity];
+        var report = Examine(all)[all[1].Identity];
 
-        Assert.Empty(forEarlier.Findings.Concat(forEarlier.Advice).Concat(forCurrent.Findings));
-        Assert.Equal([new("no-affinity", false, "Call it.")], forCurrent.Advice);
+        Assert.Empty(report.Findings);
+        Assert.Equal([new("no-affinity", false, "Call it.")], report.Advice);
     }
 
     [Fact]
@@ -203,16 +202,12 @@ public sealed class CheckupTests : ChannelTest
     private static (int, int, int) Counts(CheckupReport report) =>
         (report.Tried, report.Failures.Count, report.Findings.Count);
 
-    private Dictionary<NodeIdentity, CheckupReport> Examine(
-        VirtualMachine[] asked,
-        double seconds = 6,
-        byte[]? wishes = null
-    )
+    private Dictionary<NodeIdentity, CheckupReport> Examine(VirtualMachine[] asked, double seconds = 6)
     {
         byte[] question =
         [
             .. BeliefsFormat.EncodeAsked([.. asked.Select(one => one.Identity)]).Span,
-            .. wishes ?? [],
+            CheckupReport.AdviceWish,
         ];
         var answers = asked[0].Ask(QueryAnswering.CheckupQueryName, seconds, payload: question);
         Cluster.Within(seconds, () => answers.OfType<QueryAnswer>().Count() == asked.Length);
