@@ -4,11 +4,7 @@ open System
 open System.Net
 open System.Net.Http
 open System.Text.Json
-open System.Threading.Tasks
 open Expecto
-open Microsoft.AspNetCore.Builder
-open Microsoft.AspNetCore.Hosting
-open Microsoft.AspNetCore.Http
 open Swim.Cli.Tests.SwimProcess
 
 /// Command lines that are refused before any request is sent, and the error of each.
@@ -32,25 +28,6 @@ let private failsWith (line: string) (reason: string) : unit =
     let printed = Tool.run line
     Expect.equal printed.Code 1 line
     Expect.stringContains printed.Error reason line
-
-/// A server that answers `status` with this text, and has no other route.
-let private serveStatusOnly (status: string) : WebApplication =
-    let builder = WebApplication.CreateEmptyBuilder(WebApplicationOptions())
-
-    builder.WebHost.UseKestrelCore().ConfigureKestrel(fun kestrel -> kestrel.Listen(IPAddress.Loopback, 0))
-    |> ignore
-
-    let answer (context: HttpContext) : Task =
-        if context.Request.Path.Value = "/status" then
-            context.Response.WriteAsync status
-        else
-            context.Response.StatusCode <- StatusCodes.Status404NotFound
-            Task.CompletedTask
-
-    let app = builder.Build()
-    RunExtensions.Run(app, RequestDelegate answer)
-    app.StartAsync().GetAwaiter().GetResult()
-    app
 
 let tests: Test =
     testList
@@ -104,18 +81,4 @@ let tests: Test =
                     "a second removal is no error"
 
                 failsWith $"remove {first.EndPoint} {at}" "cannot remove itself"
-
-            long testCase "a dashboard without these routes is called too old, and another server is not"
-            <| fun () ->
-                use agent = new Agent("")
-                use client = agent.Connect()
-                use old = serveStatusOnly (client.GetStringAsync("status").Result)
-                use other = serveStatusOnly "{}"
-
-                for command in [ "tags set a=b"; "join 127.0.0.1:1"; "remove web-2" ] do
-                    failsWith
-                        $"{command} --agent {Seq.head old.Urls}"
-                        "is too old for this command; upgrade it"
-
-                    failsWith $"{command} --agent {Seq.head other.Urls}" "is not a swim dashboard"
         ]

@@ -64,28 +64,3 @@ let isStep (payload: byte[]) = payload[0] = 2uy
 
 /// Whether an entry is a step for a timer.
 let isTimer (payload: byte[]) = isStep payload && payload[digestAt payload + 4] = 1uy
-
-/// The index behind a varint of any size.
-let private behind (payload: byte[]) at = Array.findIndex (fun one -> one < 0x80uy) payload[at..] + at + 1
-
-/// The header as a member of another version writes it.
-let withVersion (version: string) (header: byte[]) : byte[] =
-    let size, at = varint header (behind header 1)
-    let name = Text.Encoding.UTF8.GetBytes version
-    Array.concat [ header[.. at + size - 1]; Array.ofList (varintOf name.Length); name ]
-
-/// The entries without the header, once more: as if the member continued from its first checkpoint, right after the last entry.
-let again (entries: byte[] list) : byte[] list =
-    let time (payload: byte[]) = varint payload (behind payload 1)
-    let last = entries.Tail |> List.sumBy (time >> fst)
-    let checkpoint = entries[1]
-    let _, rest = time checkpoint
-    let isSteps payload = isStep payload
-
-    Array.concat
-        [
-            checkpoint[.. behind checkpoint 1 - 1]
-            Array.ofList (varintOf last)
-            checkpoint[rest..]
-        ]
-    :: List.filter isSteps entries

@@ -31,7 +31,7 @@ let private tests =
                 WireTests.tests
                 RecordedCaseTests.tests
                 RotatedRecordingTests.tests
-                RuleChangeTests.tests
+                BrokenInvariantTests.tests
                 TypingTests.tests
                 NodeEventsTests.tests
                 OutputTests.tests

@@ -47,11 +47,6 @@ let tests =
                         []
                         "steps that are not as recorded; if that is intended, spec/vectors/README.md says how to write the case anew"
 
-                    Expect.equal
-                        (summary.GetProperty("steps_passed_over").GetInt64())
-                        0L
-                        "steps by rules that changed since; spec/vectors/README.md says how to write the case anew"
-
                     Expect.isEmpty (texts "broken" summary) "broken invariants"
                     Expect.isGreaterThan (summary.GetProperty("steps").GetInt64()) 0L "it has steps"
 

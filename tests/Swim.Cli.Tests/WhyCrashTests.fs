@@ -28,7 +28,7 @@ let private testRuns (name: string) (nodes: int) (happens: string) (check: SwimE
             Tool.succeed $"simulate --scenario {scenario} --runs 1 --random-seed {randomSeed} --trace {trace}"
             |> ignore
 
-            check (Evidence.ofRecording [] trace)
+            check (Evidence.ofRecording trace)
 
 /// The evidence of all members, and that of each but the third.
 let private sources (evidence: SwimEvidence list) =

@@ -126,7 +126,7 @@ let tests =
             Tool.testInFolder "all that is noticed of a known member tells that it had answered before"
             <| fun folder ->
                 let noticed =
-                    Evidence.ofRecording [] (record folder "late" "at 20s crash 3")
+                    Evidence.ofRecording (record folder "late" "at 20s crash 3")
                     |> List.filter (fun piece ->
                         piece.Member.Port = 3 && piece.Kind <> Swim.EvidenceKind.Joined)
 

@@ -17,7 +17,7 @@ internal sealed record BeliefsView(
     int Differing,
     IReadOnlyList<MemberBeliefsView> Members,
     IReadOnlyList<LinkView> Links,
-    int Active = 0
+    int Active
 );
 
 /// <summary>A member that was asked what it believes.</summary>

@@ -7,7 +7,7 @@ namespace Swim.AspNetCore;
 
 /// <summary>
 /// Writes the views, and reads them for the tool: names in camelCase, made at compile time, so that trimming and AOT keep them.
-/// A new field of a view needs a default value, as agents of earlier releases do not send it.
+/// The tool also reads the views of the previous release, so a new field needs a default value for one release.
 /// </summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(IReadOnlyList<MemberView>))]

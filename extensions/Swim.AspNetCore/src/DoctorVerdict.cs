@@ -10,7 +10,7 @@ namespace Swim.AspNetCore;
 /// <param name="LinksTried">How many links from one member to another were tested.</param>
 /// <param name="IsOnLoopback">Whether the member that asked has a loopback address, so that the cluster is on one machine.</param>
 /// <param name="Problems">What is wrong, with the causes before their symptoms.</param>
-/// <param name="Warnings">What the checks that are only advice have found; null from an agent of an earlier release.</param>
+/// <param name="Warnings">What the checks that are only advice have found.</param>
 internal sealed record DoctorView(
     bool IsReady,
     int Members,
@@ -18,7 +18,7 @@ internal sealed record DoctorView(
     int LinksTried,
     bool IsOnLoopback,
     IReadOnlyList<ProblemView> Problems,
-    IReadOnlyList<ProblemView>? Warnings = null
+    IReadOnlyList<ProblemView> Warnings
 );
 
 /// <summary>One thing that is wrong.</summary>
@@ -223,8 +223,7 @@ internal sealed class DoctorVerdict(
         // A defunct member has sent no query, so it can expect no reports.
         if (silent.Count > 0 && snapshot.ConnectionState != ConnectionState.Defunct)
         {
-            const string Text =
-                "There was no answer in time. Such a member is overloaded or hard to reach, or runs a release that has no doctor.";
+            const string Text = "There was no answer in time. Such a member is overloaded or hard to reach.";
             yield return new("no-report", silent, Text, []);
         }
     }

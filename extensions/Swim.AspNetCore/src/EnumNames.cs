@@ -9,7 +9,7 @@ internal static class EnumNames
     public static string Hyphenated<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    /// <summary>The value with that name; null if only a later release has it.</summary>
+    /// <summary>The value with that name; null if this version lacks it.</summary>
     public static T? Parse<T>(string name)
         where T : struct, Enum =>
         Enum.TryParse<T>(name.Replace("-", ""), ignoreCase: true, out var value) ? value : null;

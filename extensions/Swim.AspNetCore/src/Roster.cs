@@ -192,7 +192,8 @@ internal sealed class Roster(TimeProvider clock, Action<RosterUpdate> tell)
             clock.GetUtcNow().UtcDateTime,
             IsSelf: true,
             metadata.Name,
-            metadata.Tags
+            metadata.Tags,
+            IsRemoved: false
         );
         _own = metadata;
         tell(new RosterUpdate(Row: Self));

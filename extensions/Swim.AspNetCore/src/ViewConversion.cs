@@ -5,7 +5,7 @@ namespace Swim.AspNetCore;
 /// <summary>Converts what a member tells into the views of the JSON.</summary>
 internal static class ViewConversion
 {
-    /// <summary>A member that an operator has removed counts as one that left, which tools of earlier releases understand.</summary>
+    /// <summary>A member that an operator has removed counts as one that left.</summary>
     public static string StatusOf(in MemberRecord<NodeIdentity> record, bool isRemoved = false) =>
         record.Status switch
         {

@@ -25,7 +25,7 @@ internal sealed record MemberView(
     bool IsSelf,
     string? Name,
     IReadOnlyDictionary<string, string> Tags,
-    bool IsRemoved = false
+    bool IsRemoved
 );
 
 /// <summary>An event of the member.</summary>
@@ -54,7 +54,7 @@ internal sealed record EventView(
 /// The member that serves the dashboard. Its local health (R14.1) is from 0, which is good, to 7, and it is impaired while
 /// its process runs late (R14.4). The counts of members by status include itself. The hints are those about itself.
 /// The last trouble is the time of the latest event that a healthy cluster does not have; null if there was none.
-/// The first release sends neither of the two. The hints about others are those that name another member as a cause of trouble.
+/// The hints about others are those that name another member as a cause of trouble.
 /// </summary>
 internal sealed record StatusView(
     string Identity,
@@ -74,9 +74,9 @@ internal sealed record StatusView(
     int CustomBroadcastBacklog,
     bool AllowsControl,
     StatisticsView Statistics,
-    IReadOnlyList<HintView>? Hints = null,
-    DateTime? LastTroubleAt = null,
-    IReadOnlyList<HintView>? HintsAboutOthers = null
+    IReadOnlyList<HintView> Hints,
+    DateTime? LastTroubleAt,
+    IReadOnlyList<HintView> HintsAboutOthers
 );
 
 /// <summary>The figures of the member since it started.</summary>
@@ -196,11 +196,11 @@ internal sealed record KeyView(string Id, bool IsInstalled, int Accepting, int S
 /// <summary>The keys of the cluster.</summary>
 /// <param name="Keys">The keys that members accept; the one that all are to use first.</param>
 /// <param name="Awaited">The members that a change of keys waits for.</param>
-/// <param name="UnableToSave">The members that cannot save new keys; null from the first release.</param>
+/// <param name="UnableToSave">The members that cannot save new keys.</param>
 internal sealed record KeysView(
     IReadOnlyList<KeyView> Keys,
     IReadOnlyList<string> Awaited,
-    IReadOnlyList<string>? UnableToSave = null
+    IReadOnlyList<string> UnableToSave
 );
 
 /// <summary>The key that a step was about.</summary>
@@ -210,7 +210,7 @@ internal sealed record KeyStepView(string Key);
 internal sealed record PublishedView(string Published);
 
 /// <summary>That the member left.</summary>
-internal sealed record LeftView(string Left, string? Name = null);
+internal sealed record LeftView(string Left, string? Name);
 
 /// <summary>Why a request was refused, and what would be right.</summary>
 internal sealed record ErrorView(string Error);

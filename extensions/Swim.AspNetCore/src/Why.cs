@@ -68,7 +68,7 @@ internal static class Why
             piece.HasAnswered
         );
 
-    /// <summary>The evidence of an answer, without the kinds that only a later release has.</summary>
+    /// <summary>The evidence of an answer, without the kinds that this version lacks.</summary>
     public static IEnumerable<SwimEvidence> EvidenceOf(WhyView view) =>
         from piece in view.Evidence
         let kind = Parse<EvidenceKind>(piece.Kind)
@@ -88,7 +88,7 @@ internal static class Why
             piece.HasAnswered
         );
 
-    /// <summary>The hints of an answer about that member, without the kinds that only a later release has.</summary>
+    /// <summary>The hints of an answer about that member, without the kinds that this version lacks.</summary>
     public static IEnumerable<SwimHint> HintsOf(WhyView view, IPEndPoint member) =>
         from hint in view.Hints
         let kind = Parse<SwimHintKind>(hint.Kind)

@@ -42,14 +42,16 @@ public sealed class RecordingTests
                 .Order(StringComparer.Ordinal)
         );
 
-    // Later versions may say more, but not less. Which rules changed since the recording depends on the version that replays it.
+    // Later versions may say more, but not less. The tool skips no steps, so it lacks the two fields that count skipped steps and name their rules.
     private static void AssertHas(JsonElement expected, JsonElement actual, string where)
     {
         switch (expected.ValueKind)
         {
             case JsonValueKind.Object:
                 foreach (
-                    var property in expected.EnumerateObject().Where(field => field.Name != "rules_changed")
+                    var property in expected
+                        .EnumerateObject()
+                        .Where(field => field.Name is not ("rules_changed" or "steps_passed_over"))
                 )
                 {
                     Assert.True(

@@ -65,7 +65,7 @@ let private runAsync (request: Request) (signals: Signals) : Task<int> =
     | RunSimulate arguments -> untilSignal signals (fun () -> SimulateCommand.run arguments)
     | RunCompletion arguments -> CompletionCommand.run arguments |> Task.FromResult
     | RunHelp arguments -> HelpCommand.run arguments |> Task.FromResult
-    | RunReplay arguments -> untilSignal signals (fun () -> ReplayCommand.run RuleChanges.all arguments)
+    | RunReplay arguments -> untilSignal signals (fun () -> ReplayCommand.run arguments)
 
 [<EntryPoint>]
 let main arguments =

@@ -18,7 +18,7 @@ internal sealed record Clearing(DateTimeOffset At, string Reason, string Why);
 /// <param name="MaxDelay">The longest of these delays.</param>
 /// <param name="Clearings">How often its memory was cleared.</param>
 /// <param name="RecentClearings">The latest clearings, the oldest first.</param>
-/// <param name="AsksForRemoval">Whether the doubt names processes that an operator has to remove; null in the report of an earlier release.</param>
+/// <param name="AsksForRemoval">Whether the doubt names processes that an operator has to remove.</param>
 internal sealed record CacheReport(
     string Topic,
     bool IsTrusted,
@@ -29,7 +29,7 @@ internal sealed record CacheReport(
     double? MaxDelay,
     long Clearings,
     Clearing[] RecentClearings,
-    bool? AsksForRemoval = null
+    bool AsksForRemoval
 );
 
 [JsonSourceGenerationOptions(

@@ -140,8 +140,7 @@ internal sealed class CachesPage : IDashboardPage
     /// Returns the text by which troubles are kept apart if it may ask to remove processes. Strict instances may wait for different processes, and an
     /// operator needs the commands for all of them.
     /// </summary>
-    private static string? RemovalAdviceOf(CacheReport cache) =>
-        cache.AsksForRemoval == false ? null : cache.Doubt;
+    private static string? RemovalAdviceOf(CacheReport cache) => cache.AsksForRemoval ? cache.Doubt : null;
 
     /// <summary>One sentence for all instances of a cache that are in the same condition, because one crash clears them all.</summary>
     private static PageTrouble TroubleOf(List<Instance> instances)

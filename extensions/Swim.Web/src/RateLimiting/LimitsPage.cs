@@ -22,11 +22,8 @@ internal sealed record LimitReport(
 
 /// <param name="Limits">The limits that have had requests at an instance.</param>
 /// <param name="SilentOwners">The number of owners that do not answer this instance.</param>
-internal sealed record LimitsReport(LimitReport[] Limits, int SilentOwners)
-{
-    /// <summary>When the instance began to count; null in the report of a release that does not say.</summary>
-    public DateTimeOffset? Since { get; init; }
-}
+/// <param name="Since">When the instance began to count.</param>
+internal sealed record LimitsReport(LimitReport[] Limits, int SilentOwners, DateTimeOffset Since);
 
 [JsonSerializable(typeof(LimitsReport))]
 [JsonSourceGenerationOptions(
@@ -140,5 +137,5 @@ internal sealed class LimitsPage(Func<LimitsReport> report) : IDashboardPage
             .Time("since", "Counting since", parts => parts.Min(part => part.Since))
             .Explain("The start of the member that has run longest. A member's numbers end when it stops.");
 
-    private sealed record MemberLimit(PageMember Member, LimitReport Limit, DateTimeOffset? Since);
+    private sealed record MemberLimit(PageMember Member, LimitReport Limit, DateTimeOffset Since);
 }

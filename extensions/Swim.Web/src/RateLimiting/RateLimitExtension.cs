@@ -170,11 +170,9 @@ internal sealed class RateLimitExtension : Extension
     public LimitsReport Report() =>
         new(
             [.. _limits.Values.Select(limit => _telemetry.ReportOf(limit, _counts.KeysIn(limit.Table)))],
-            _roster.Peers.All.Count(peer => peer.Link?.IsSilent == true)
-        )
-        {
-            Since = _startedAt,
-        };
+            _roster.Peers.All.Count(peer => peer.Link?.IsSilent == true),
+            _startedAt
+        );
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {

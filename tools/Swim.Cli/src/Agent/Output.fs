@@ -2,7 +2,6 @@ namespace Swim.Cli.Agent
 
 open System
 open System.Globalization
-open System.IO
 open System.Net
 open System.Text
 open System.Text.Json
@@ -112,10 +111,7 @@ module Output =
         (connection: ConnectionState)
         (more: Utf8JsonWriter -> unit)
         =
-        use buffer = new MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
-            writer.WriteStartObject()
+        JsonText.ofObject (fun writer ->
             writer.WriteString("time", now ())
             writer.WriteString("event", (event: string))
             writer.WriteString("identity", string identity)
@@ -123,10 +119,7 @@ module Output =
             writer.WriteNumber("generation", identity.Generation)
             more writer
             writer.WriteNumber("members", members)
-            writer.WriteString("connection", lower connection)
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString(buffer.ToArray())
+            writer.WriteString("connection", lower connection))
 
     let private ofSelf
         (event: string)

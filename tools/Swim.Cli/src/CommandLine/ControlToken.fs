@@ -17,7 +17,7 @@ module ControlToken =
         | "" -> None
         | text ->
             // A token from a file may end with a line break, and the output of swim keygen ends with a comment.
-            let token = text.Split(" #").[0].Trim().TrimStart '\uFEFF'
+            let token = text.Split(" #").[0].Trim()
 
             if token.Length < 16 || Seq.exists (fun letter -> letter <= ' ' || letter > '~') token then
                 Fail.usage

@@ -299,8 +299,7 @@ module Guide =
                 "Replays every step of a recording, compares its outcome with the recorded one,\n\
                  and checks all invariants of the protocol. Exits with 0 only if every step is as\n\
                  recorded, no invariant is broken and the file is undamaged. A damaged file is\n\
-                 replayed up to the damage. If a rule of the protocol changed since the version\n\
-                 that wrote it, steps that differ are passed over up to the next checkpoint."
+                 replayed up to the damage."
             Examples =
                 [
                     "swim replay member.swimrec"

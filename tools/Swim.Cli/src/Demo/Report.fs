@@ -1,10 +1,8 @@
 namespace Swim.Cli.Demo
 
 open System
-open System.IO
-open System.Text
-open System.Text.Json
 open Spectre.Console
+open Swim.Cli
 
 /// The measured times, as a table or as JSON.
 [<RequireQualifiedAccess>]
@@ -34,9 +32,7 @@ module Report =
 
     /// The measured times as one JSON object in one line.
     let json (outcome: Outcome) : string =
-        use buffer = new MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
+        JsonText.ofObject (fun writer ->
             let milliseconds (name: string) (duration: TimeSpan) =
                 writer.WriteNumber(name, Math.Round(duration.TotalMilliseconds, 1))
 
@@ -57,8 +53,4 @@ module Report =
             if outcome.Ok then
                 writer.WriteNull "failure"
             else
-                writer.WriteString("failure", String.concat "; " outcome.Failure)
-
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString(buffer.ToArray())
+                writer.WriteString("failure", String.concat "; " outcome.Failure))

@@ -2,6 +2,7 @@ namespace Swim.Cli.Members
 
 open System
 open System.Net.Http
+open System.Net.ServerSentEvents
 open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
@@ -96,28 +97,8 @@ type AgentClient private (url: Uri, isNamed: bool, token: string option, isAgent
         elif status / 100 = 3 then
             Fail.runtime $"the server at {url} redirects to {place}; type --agent with that server"
 
-    /// Whether a dashboard is at that page and lacks the route of a request. The dashboards of all releases have `status`.
-    let lacksRoute (page: Uri) (response: HttpResponseMessage) (stop: CancellationToken) : Task<bool> =
-        task {
-            if
-                response.StatusCode = Net.HttpStatusCode.NotFound
-                || response.StatusCode = Net.HttpStatusCode.MethodNotAllowed
-            then
-                use! status = client.GetAsync(Uri(page, "status"), stop)
-                let! text = status.Content.ReadAsStringAsync stop
-
-                try
-                    use json = JsonDocument.Parse text
-                    DashboardJson.Read<StatusView> json.RootElement |> ignore
-                    return true
-                with :? JsonException ->
-                    return false
-            else
-                return false
-        }
-
     /// Fails with the reason that the dashboard gives for its refusal.
-    let refusal (page: Uri) (asked: Uri) (response: HttpResponseMessage) (stop: CancellationToken) =
+    let refusal (asked: Uri) (response: HttpResponseMessage) (stop: CancellationToken) =
         task {
             let! text = response.Content.ReadAsStringAsync stop
 
@@ -136,13 +117,7 @@ type AgentClient private (url: Uri, isNamed: bool, token: string option, isAgent
                     return Fail.runtime $"{url} refuses: {reason}"
             with :? JsonException ->
                 requireAccess asked response
-
-                match! lacksRoute page response stop with
-                | true ->
-                    return
-                        Fail.runtime
-                            $"the agent at {url} is too old for this command; upgrade it, or type --agent with a member that runs a later release"
-                | false -> return foreign ()
+                return foreign ()
         }
 
     // The page of the dashboard, once it is known.
@@ -155,7 +130,7 @@ type AgentClient private (url: Uri, isNamed: bool, token: string option, isAgent
             use! response = client.GetAsync(signpost, stop)
 
             if response.StatusCode = Net.HttpStatusCode.Forbidden then
-                do! refusal url signpost response stop
+                do! refusal signpost response stop
 
             requireAccess signpost response
             let! text = response.Content.ReadAsStringAsync stop
@@ -195,7 +170,7 @@ type AgentClient private (url: Uri, isNamed: bool, token: string option, isAgent
                     requireAccess asked response
                     return response
                 else
-                    return! refusal page.Value asked response limit.Token
+                    return! refusal asked response limit.Token
             with
             | :? HttpRequestException as error -> return broken error
             | :? OperationCanceledException when not stop.IsCancellationRequested -> return late answerWithin
@@ -248,7 +223,7 @@ type AgentClient private (url: Uri, isNamed: bool, token: string option, isAgent
     /// The URL that it was given.
     member _.Url: string = string url
 
-    /// An answer as the view that it was written from. `--json` prints the answer itself, which keeps the fields of later releases.
+    /// An answer as the view that it was written from. `--json` prints the answer itself, which keeps the fields that the view lacks.
     member _.Read<'View>(answer: JsonElement) : 'View =
         try
             DashboardJson.Read<'View> answer
@@ -298,18 +273,11 @@ type AgentClient private (url: Uri, isNamed: bool, token: string option, isAgent
 
             try
                 use! content = response.Content.ReadAsStreamAsync stop
-                use reader = new System.IO.StreamReader(content)
-                let mutable name = ""
-                let mutable isOpen = true
+                use messages = SseParser.Create(content).EnumerateAsync(stop).GetAsyncEnumerator stop
 
-                while isOpen do
-                    match! reader.ReadLineAsync stop with
-                    | null -> isOpen <- false
-                    | line when line.StartsWith "event: " -> name <- line.Substring 7
-                    | line when line.StartsWith "data: " ->
-                        use json = JsonDocument.Parse(line.Substring 6)
-                        handle name json.RootElement
-                    | _ -> ()
+                while! messages.MoveNextAsync() do
+                    use json = JsonDocument.Parse messages.Current.Data
+                    handle messages.Current.EventType json.RootElement
             with
             | :? JsonException -> foreign ()
             | :? HttpRequestException

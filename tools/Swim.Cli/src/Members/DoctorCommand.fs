@@ -34,20 +34,9 @@ module DoctorCommand =
             |> Seq.toArray
         | None -> Seq.toArray view.Problems
 
-    /// Returns the warnings. With `failsOnWarnings`, an agent that is too old to collect warnings causes a warning, so that a pipeline does not pass.
-    let private warningsOf (failsOnWarnings: bool) (view: DoctorView) : ProblemView[] =
-        match view.Warnings with
-        | null when failsOnWarnings ->
-            let text =
-                "The member that was asked runs a release that collects no warnings. Ask a newer one."
-
-            [| ProblemView("no-report", [||], text, [||]) |]
-        | null -> [||]
-        | warnings -> Seq.toArray warnings
-
     let private judge (expected: int option) (failsOnWarnings: bool) (view: DoctorView) : DoctorView =
         let problems = problemsOf expected view
-        let warnings = warningsOf failsOnWarnings view
+        let warnings = Seq.toArray view.Warnings
         let isReady = Array.isEmpty problems && (Array.isEmpty warnings || not failsOnWarnings)
 
         DoctorView(
@@ -73,8 +62,8 @@ module DoctorCommand =
 
     let private print (view: DoctorView) : unit =
         let members = countOf view.Members "member"
-        let warnings = warningsOf false view
-        let warned = countOf warnings.Length "warning"
+        let warnings = view.Warnings
+        let warned = countOf warnings.Count "warning"
 
         if view.IsReady then
             let links = countOf view.LinksTried "link"
@@ -99,7 +88,7 @@ module DoctorCommand =
             Prose.print
                 "These members have loopback addresses, so this says nothing about a deployment on several machines."
 
-        if warnings.Length > 0 then
+        if warnings.Count > 0 then
             Prose.print ""
 
             if view.IsReady then

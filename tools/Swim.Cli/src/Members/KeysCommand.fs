@@ -38,15 +38,15 @@ module KeysCommand =
         task {
             let! answer = client.GetAsync("keys", stop)
 
-            match client.Read<KeysView>(answer).UnableToSave with
-            | NonNull unable when unable.Count > 0 ->
+            let unable = client.Read<KeysView>(answer).UnableToSave
+
+            if unable.Count > 0 then
                 let! members = describeAsync client unable stop
 
                 Prose.printError (
                     $"warning: {members} cannot save the new key, and will be locked out after a restart. Before that, copy "
                     + "the file of a member that can, or write a key from swim keygen into the files of all members"
                 )
-            | _ -> ()
         }
 
     let private text (answer: KeysView) (awaited: string) : string =

@@ -107,10 +107,7 @@ module internal Report =
 
     /// The same as one JSON object in one line.
     let json (members: (MemberView * JsonElement) list) : string =
-        use buffer = new IO.MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
-            writer.WriteStartObject()
+        JsonText.ofObject (fun writer ->
 
             for status in [ "alive"; "suspect"; "down"; "left" ] do
                 writer.WriteNumber(status, count status members)
@@ -120,10 +117,7 @@ module internal Report =
             for _, item in members do
                 item.WriteTo writer
 
-            writer.WriteEndArray()
-            writer.WriteEndObject())
-
-        Text.Encoding.UTF8.GetString(buffer.ToArray())
+            writer.WriteEndArray())
 
     /// The answers to a query as a table, the quickest first, and a line that counts them.
     let answers (answers: IReadOnlyList<AnswerView>) : string =

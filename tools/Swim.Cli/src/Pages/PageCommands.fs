@@ -1,8 +1,6 @@
 namespace Swim.Cli.Pages
 
 open System
-open System.Buffers
-open System.Text
 open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
@@ -56,10 +54,7 @@ module PageCommands =
                 yield! known |> List.map (fun name -> name, [])
             ]
 
-        let buffer = ArrayBufferWriter()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
-            writer.WriteStartObject()
+        JsonText.ofObject (fun writer ->
 
             for name, items in List.distinctBy fst arrays do
                 writer.WriteStartArray name
@@ -67,10 +62,7 @@ module PageCommands =
                 writer.WriteEndArray()
 
             writer.WriteNumber("notAsked", PageField.count "notAsked" page)
-            writer.WriteNumber("omitted", tables |> List.sumBy (snd >> PageField.count "omitted"))
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString buffer.WrittenSpan
+            writer.WriteNumber("omitted", tables |> List.sumBy (snd >> PageField.count "omitted")))
 
     let private print (query: PageQuery) (page: JsonElement) : int =
         let isUsed = PageField.isTrue "isUsed" page
@@ -180,7 +172,7 @@ module PageCommands =
             let jobs =
                 { query "jobs" name isJson with
                     Tables = [ "jobs"; "leaders"; "runs"; "statuses"; "holders" ]
-                    Unused = Some "no member reports a job; members of earlier releases report none"
+                    Unused = Some "no member reports a job"
                 }
 
             showAsync agent jobs stop
@@ -197,7 +189,7 @@ module PageCommands =
         let listing =
             { query name lookUp (arguments.Contains ListingArgument.Json) with
                 Tables = tables
-                Unused = Some $"no member reports a {noun}; members of earlier releases report none"
+                Unused = Some $"no member reports a {noun}"
             }
 
         showAsync (arguments.TryGetResult ListingArgument.Agent) listing stop
@@ -217,7 +209,7 @@ module PageCommands =
         let owners =
             { query "ownership" key (arguments.Contains OwnersArgument.Json) with
                 Tables = [ "keys"; "otherMaps"; "shares" ]
-                Unused = Some "no member reports an ownership; members of earlier releases report none"
+                Unused = Some "no member reports an ownership"
                 Only = key |> Option.filter ((<>) "") |> Option.map (fun _ -> "keys")
             }
 

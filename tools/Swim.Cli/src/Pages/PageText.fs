@@ -5,7 +5,7 @@ open System.Globalization
 open System.Text.Json
 open Swim.Cli
 
-/// Reads the JSON of a page. The page may come from a later release or from a user's code, so what is missing counts as empty.
+/// Reads the JSON of a page. The page may come from another version or from a user's code, so what is missing counts as empty.
 [<RequireQualifiedAccess>]
 module PageField =
 

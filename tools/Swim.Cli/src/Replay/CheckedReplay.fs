@@ -20,8 +20,6 @@ type ReplayedMember =
         /// How often it started.
         Starts: int
         Steps: int64
-        /// How many of the steps were passed over.
-        PassedOver: int64
     }
 
 /// One entry of a recording, and the outcome of its replay.
@@ -31,10 +29,8 @@ type ReplayedEntry =
         Entry: RecordingEntry<NodeIdentity>
         /// The identity of the member right after the entry; none if the member had not started.
         Identity: NodeIdentity option
-        /// The replayed step, if the entry is one that was not passed over.
+        /// The replayed step, if the entry is a step.
         Step: ReplayedStep<NodeIdentity> option
-        /// Why the entry was passed over, if it was: a rule changed since the recording.
-        PassedOver: string option
         /// The invariants that the step breaks.
         Broken: string list
         /// If an invariant is broken, the event and the records before and after it, in lines.
@@ -74,11 +70,8 @@ module RecordedWire =
                     $"{recording} has members that speak {header.Wire}, which this version does not know; type swim replay with another recording"
 
 /// Replays a recording entry by entry and checks every step, up to its end or up to the entry with the number `last`.
-///
-/// If one of the rules in `changes` changed since the recording, a step that differs is no fault. What the member knew after it
-/// cannot be told by today's rules, so its entries are passed over up to its next start or checkpoint.
 [<Sealed>]
-type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
+type CheckedReplay(path: string, last: int64 option) =
 
     let source =
         try
@@ -102,21 +95,12 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
     let replay =
         RecordingReplay<NodeIdentity>(identities, NodeIdentityCodec.Instance, wire.CreateFormat())
 
-    let changed =
-        match reader.Header with
-        | null -> []
-        | header -> RuleChanges.since header.ProductVersion changes
-
-    /// The members whose entries are passed over, each with the entry at which that began.
-    let unknownSince = Dictionary<int, int64>()
-
     let histories = Dictionary<int, History<NodeIdentity>>()
     let members = SortedDictionary<int, ReplayedMember>()
     let differences = List<string>()
     let broken = List<BrokenInvariant>()
     let mutable fault: string option = None
     let mutable steps = 0L
-    let mutable passedOver = 0L
     let mutable from = -1L
     let mutable until = 0L
     let mutable isContinuation = false
@@ -134,7 +118,6 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
                     Last = identity
                     Starts = starts
                     Steps = 0L
-                    PassedOver = 0L
                 }
 
     let observed (entry: RecordingEntry<NodeIdentity>) rules before event after effects =
@@ -169,25 +152,9 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
             Entry = entry
             Identity = identity
             Step = step
-            PassedOver = None
             Broken = names
             Evidence = evidence
         }
-
-    let passOver (entry: RecordingEntry<NodeIdentity>) (reason: string) : ReplayedEntry =
-        unknownSince.TryAdd(entry.Member, entry.Number) |> ignore
-
-        match entry with
-        | :? StepTaken<NodeIdentity> ->
-            let known = members[entry.Member]
-            steps <- steps + 1L
-            passedOver <- passedOver + 1L
-
-            members[entry.Member] <-
-                { known with Steps = known.Steps + 1L; PassedOver = known.PassedOver + 1L }
-        | _ -> ()
-
-        { outcome entry None [] [] with PassedOver = Some reason }
 
     let checkStep (step: ReplayedStep<NodeIdentity>) =
         let entry = step.Entry
@@ -211,8 +178,6 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
 
         match Checks.broken (observed entry rules state GossipNow state Effects.Empty) with
         | [] -> outcome entry None [] []
-        // Earlier rules may lead to states that today's never lead to.
-        | first :: _ when not changed.IsEmpty -> passOver entry $"this state breaks {first}"
         | names -> outcome entry None names (CheckReport.state rules state)
 
     let replayEntry (entry: RecordingEntry<NodeIdentity>) =
@@ -226,22 +191,8 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
             appears checkpoint.Member checkpoint.Identity 0
             isContinuation <- isContinuation || entry.Number = 1L
             checkState entry
-        | _, Some step ->
-            match step.Difference with
-            | null -> checkStep step
-            | _ when changed.IsEmpty -> checkStep step
-            | difference -> passOver entry difference
+        | _, Some step -> checkStep step
         | _ -> outcome entry None [] []
-
-    let apply (entry: RecordingEntry<NodeIdentity>) =
-        match entry with
-        | :? MemberStarted<NodeIdentity>
-        | :? MemberCheckpoint<NodeIdentity> -> unknownSince.Remove entry.Member |> ignore
-        | _ -> ()
-
-        match unknownSince.TryGetValue entry.Member with
-        | true, since -> passOver entry $"what the member knew is not known since entry {since}"
-        | _ -> replayEntry entry
 
     member _.Name = name
 
@@ -264,7 +215,7 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
                 until <- entry.Microseconds
 
                 try
-                    Some(apply entry)
+                    Some(replayEntry entry)
                 with :? RecordingException as error ->
                     fault <- Some $"{name} is inconsistent at entry {entry.Number}: {error.Message}"
                     None
@@ -291,17 +242,11 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
     /// How many entries were undamaged.
     member _.Entries = reader.GoodEntries
 
-    /// How many steps it has, those included that were passed over.
+    /// How many steps it has.
     member _.Steps = steps
-
-    /// How many steps were passed over.
-    member _.PassedOver = passedOver
 
     /// The version of its format, which also says with which rules its steps are taken.
     member _.FormatVersion: byte = reader.FormatVersion
-
-    /// The rules that changed since the recording.
-    member _.RuleChanges = changed
 
     /// All members so far, ordered by number.
     member _.Members = members.Values :> seq<ReplayedMember>
@@ -318,7 +263,7 @@ type CheckedReplay(path: string, changes: RuleChange list, last: int64 option) =
     /// The part of the file that was read, from 0 to 1.
     member _.Part = float source.Position / float (max 1L source.Length)
 
-    /// Whether every step so far is as recorded or was passed over, no invariant is broken and the file is undamaged.
+    /// Whether every step so far is as recorded, no invariant is broken and the file is undamaged.
     member replay.IsGood = differences.Count = 0 && broken.Count = 0 && replay.Damage.IsNone
 
     interface IDisposable with

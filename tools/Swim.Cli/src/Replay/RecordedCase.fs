@@ -54,7 +54,8 @@ type RecordedCase(path: string) =
             BroadcastAccepted(RecordedKey key.Answers, payload)
         | other -> other
 
-    let write (replay: CheckedReplay) (replayed: ReplayedEntry) =
+    /// Adds an entry that was just replayed.
+    member _.Write(replay: CheckedReplay, replayed: ReplayedEntry) : unit =
         guard (fun () ->
             let writer = writerFor replay
             let entry = replayed.Entry
@@ -74,11 +75,6 @@ type RecordedCase(path: string) =
                 let event = withFreshKey step.Entry.Event
                 writer.Stepped(number, time, step.Before, event, step.Answers, step.After, step.Effects)
             | other, None -> Fail.runtime $"a case cannot contain {other}")
-
-    /// Adds an entry that was just replayed. Those that were passed over are left out: today's rules cannot tell their effects.
-    member _.Write(replay: CheckedReplay, replayed: ReplayedEntry) : unit =
-        if replayed.PassedOver.IsNone then
-            write replay replayed
 
     /// Ends the file.
     member _.Close() : unit = guard (fun () -> writer |> Option.iter _.Dispose())

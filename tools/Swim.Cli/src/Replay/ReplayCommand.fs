@@ -134,8 +134,8 @@ module ReplayCommand =
         | Some path when not (String.IsNullOrWhiteSpace path) -> path
         | _ -> Fail.usage "replay needs a recording; type swim replay member.swimrec"
 
-    /// Replays the recording, in view of the rules that changed since releases, and returns the exit code.
-    let run (changes: RuleChange list) (arguments: ParseResults<ReplayArgument>) : int =
+    /// Replays the recording, and returns the exit code.
+    let run (arguments: ParseResults<ReplayArgument>) : int =
         let name = arguments.TryGetResult ReplayArgument.Member
         let isJson = arguments.Contains ReplayArgument.Json
         let path = fileOf arguments
@@ -153,7 +153,7 @@ module ReplayCommand =
             arguments.TryGetResult ReplayArgument.Until
             |> Option.map (Values.atLeast "--until" 1L 1000L)
 
-        use replay = new CheckedReplay(path, changes, last)
+        use replay = new CheckedReplay(path, last)
 
         match name with
         | Some name when isStepped -> step replay (isAbout name)

@@ -2,9 +2,6 @@ namespace Swim.Cli.Replay
 
 open System
 open System.Globalization
-open System.IO
-open System.Text
-open System.Text.Json
 open Swim.Cli
 open Swim.Recording.Format
 open Swim.Simulation
@@ -91,24 +88,6 @@ module Report =
             | None -> ()
         ]
 
-    /// The rules that changed since, if that made steps differ.
-    let private ruleChanges (replay: CheckedReplay) =
-        if replay.PassedOver > 0L then replay.RuleChanges else []
-
-    let private passedOver (replay: CheckedReplay) =
-        let changes = ruleChanges replay
-        let version = replay.Header |> Option.map _.ProductVersion |> Option.defaultValue ""
-
-        [
-            if not changes.IsEmpty then
-                yield!
-                    changes
-                    |> List.map (fun change -> $"{change.Rule}: {change.Change}")
-                    |> listed $"rules that changed since version {version}"
-
-                $"steps that were passed over, as members took them by the earlier rules: {whole replay.PassedOver}"
-        ]
-
     /// The summary in lines, except for damage, which is an error of the command.
     let text (replay: CheckedReplay) : string list =
         let count = Seq.length replay.Members
@@ -131,27 +110,21 @@ module Report =
                 yield! listed "steps that are not as recorded" replay.Differences
                 yield! listedWith _.Details _.Title "broken invariants" replay.Broken
 
-                yield! passedOver replay
-                let every = if replay.PassedOver = 0L then "every" else "every other"
-
                 if replay.Differences.Count = 0 then
-                    $"{every} step is as recorded"
+                    "every step is as recorded"
 
                 if replay.Broken.Count = 0 then
-                    $"every invariant holds after {every} step"
+                    "every invariant holds after every step"
         ]
 
     /// The summary as one JSON object, in one line.
     let json (replay: CheckedReplay) : string =
-        use buffer = new MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
+        JsonText.ofObject (fun writer ->
             let strings (name: string) (values: seq<string>) =
                 writer.WriteStartArray name
                 values |> Seq.iter writer.WriteStringValue
                 writer.WriteEndArray()
 
-            writer.WriteStartObject()
             writer.WriteBoolean("ok", replay.IsGood)
             writer.WriteString("file", replay.Name)
 
@@ -175,24 +148,9 @@ module Report =
                 writer.WriteString("last_identity", string one.Last)
                 writer.WriteNumber("starts", one.Starts)
                 writer.WriteNumber("steps", one.Steps)
-                writer.WriteNumber("steps_passed_over", one.PassedOver)
                 writer.WriteEndObject()
 
             writer.WriteEndArray()
             strings "differences" replay.Differences
             strings "broken" (replay.Broken |> Seq.map _.Title)
-            writer.WriteString("damage", Option.toObj replay.Damage)
-            writer.WriteNumber("steps_passed_over", replay.PassedOver)
-            writer.WriteStartArray "rules_changed"
-
-            for change in ruleChanges replay do
-                writer.WriteStartObject()
-                writer.WriteString("rule", change.Rule)
-                writer.WriteString("last_release", change.LastRelease)
-                writer.WriteString("change", change.Change)
-                writer.WriteEndObject()
-
-            writer.WriteEndArray()
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString(buffer.ToArray())
+            writer.WriteString("damage", Option.toObj replay.Damage))

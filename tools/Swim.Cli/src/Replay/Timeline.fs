@@ -2,10 +2,8 @@ namespace Swim.Cli.Replay
 
 open System
 open System.Globalization
-open System.IO
-open System.Text
-open System.Text.Json
 open Swim
+open Swim.Cli
 open Swim.Core
 open Swim.Recording
 
@@ -55,9 +53,6 @@ module Timeline =
             for change in changes replayed do
                 $"    * {change}"
 
-            for reason in Option.toList replayed.PassedOver do
-                $"    ~ passed over, as a rule changed since: {reason}"
-
             for difference in Option.toList (difference replayed) do
                 $"    ! not as recorded: {difference}"
 
@@ -76,15 +71,12 @@ module Timeline =
 
     /// An entry as one JSON object in one line.
     let json (replayed: ReplayedEntry) : string =
-        use buffer = new MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
+        JsonText.ofObject (fun writer ->
             let strings (name: string) (values: string list) =
                 writer.WriteStartArray name
                 values |> List.iter writer.WriteStringValue
                 writer.WriteEndArray()
 
-            writer.WriteStartObject()
             writer.WriteNumber("entry", replayed.Entry.Number)
             writer.WriteNumber("at_us", replayed.Entry.Microseconds)
             writer.WriteNumber("member", replayed.Entry.Member)
@@ -93,8 +85,4 @@ module Timeline =
             strings "effects" (effects replayed)
             strings "changes" (changes replayed)
             writer.WriteString("difference", Option.toObj (difference replayed))
-            strings "broken" replayed.Broken
-            writer.WriteString("passed_over", Option.toObj replayed.PassedOver)
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString(buffer.ToArray())
+            strings "broken" replayed.Broken)

@@ -2,9 +2,8 @@ namespace Swim.Cli.Simulate
 
 open System
 open System.Globalization
-open System.IO
-open System.Text
 open System.Text.Json
+open Swim.Cli
 open Swim.Simulation
 
 /// The results of all runs of `swim simulate`, as one JSON object. The same scenario and random seeds give the
@@ -96,10 +95,7 @@ module JsonReport =
 
     /// The object, in one line.
     let text (options: Options) (results: MeasureResult[]) : string =
-        use buffer = new MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
-            writer.WriteStartObject()
+        JsonText.ofObject (fun writer ->
             writer.WriteBoolean("ok", results |> Array.forall _.Run.Failures.IsEmpty)
             writer.WriteString("scenario", ScenarioText.print options.Scenario)
             writer.WriteNumber("nodes", options.Scenario.Nodes)
@@ -108,7 +104,4 @@ module JsonReport =
             summary writer (MeasureSummary.create results)
             writer.WriteStartArray "runs"
             results |> Array.iter (run options writer)
-            writer.WriteEndArray()
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString(buffer.ToArray())
+            writer.WriteEndArray())

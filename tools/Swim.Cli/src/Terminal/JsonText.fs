@@ -8,16 +8,19 @@ open System.Text.Json
 [<RequireQualifiedAccess>]
 module JsonText =
 
-    /// An object of texts, on one line.
-    let ofTexts (values: (string * string) list) : string =
+    /// An object on one line, whose properties `write` adds.
+    let ofObject (write: Utf8JsonWriter -> unit) : string =
         let buffer = ArrayBufferWriter()
 
         using (new Utf8JsonWriter(buffer)) (fun writer ->
             writer.WriteStartObject()
-
-            for name, value in values do
-                writer.WriteString(name, value)
-
+            write writer
             writer.WriteEndObject())
 
         Encoding.UTF8.GetString buffer.WrittenSpan
+
+    /// An object of texts, on one line.
+    let ofTexts (values: (string * string) list) : string =
+        ofObject (fun writer ->
+            for name, value in values do
+                writer.WriteString(name, value))

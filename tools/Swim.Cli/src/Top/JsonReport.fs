@@ -1,9 +1,8 @@
 namespace Swim.Cli.Top
 
 open System
-open System.IO
-open System.Text
 open System.Text.Json
+open Swim.Cli
 
 /// The same as the table, as one JSON object in one line.
 [<RequireQualifiedAccess>]
@@ -37,10 +36,7 @@ module JsonReport =
 
     /// Writes the view with these members.
     let write (view: ClusterView) (rows: MemberRow list) : string =
-        use buffer = new MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
-            writer.WriteStartObject()
+        JsonText.ofObject (fun writer ->
             writer.WriteString("time", view.Time)
             writer.WriteString("identity", view.Own.Identity)
             writer.WriteString("connection", view.Own.Connection)
@@ -73,7 +69,4 @@ module JsonReport =
             writer.WriteEndArray()
             writer.WriteStartArray "members"
             rows |> List.iter (writeMember writer view)
-            writer.WriteEndArray()
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString(buffer.ToArray())
+            writer.WriteEndArray())

@@ -59,12 +59,9 @@ module Overview =
         |> List.map (fun (name, words, (total, recent)) ->
             { Name = name; Words = words; Count = total; Recent = recent })
 
-    /// What the agent says is wrong with other members and with itself. One of an older release does not say.
+    /// What the agent says is wrong with other members and with itself.
     let hints (view: ClusterView) : string list =
-        [ view.Own.HintsAboutOthers; view.Own.Hints ]
-        |> List.collect (function
-            | null -> []
-            | hints -> [ for hint in hints -> hint.Text ])
+        [ for hint in Seq.append view.Own.HintsAboutOthers view.Own.Hints -> hint.Text ]
 
     let private rate (value: float) = value.ToString("0.0", CultureInfo.InvariantCulture)
 

@@ -26,9 +26,9 @@ module Evidence =
 
         AgentInquiry.askAsync url $"why/{member'}" read stop
 
-    /// What the members of a recording noticed, by taking each of their steps again, in view of the rules that changed since.
-    let ofRecording (changes: RuleChange list) (path: string) : SwimEvidence list =
-        use replay = new CheckedReplay(path, changes, None)
+    /// What the members of a recording noticed, by taking each of their steps again.
+    let ofRecording (path: string) : SwimEvidence list =
+        use replay = new CheckedReplay(path, None)
 
         let started =
             match replay.Header with
@@ -54,10 +54,6 @@ module Evidence =
             Fail.usage $"{damage}; type --recording with a file that swim agent --record wrote"
         | Some damage -> Prose.printError $"{damage}; what came before is taken"
         | None -> ()
-
-        if replay.PassedOver > 0L then
-            Prose.printError
-                $"{replay.Name} has {replay.PassedOver} steps by rules that changed since, which tell nothing; swim replay names the rules"
 
         found
 

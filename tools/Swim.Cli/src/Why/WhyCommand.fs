@@ -2,10 +2,7 @@ namespace Swim.Cli.Why
 
 open System
 open System.Globalization
-open System.IO
 open System.Net
-open System.Text
-open System.Text.Json
 open System.Threading
 open System.Threading.Tasks
 open Argu
@@ -48,10 +45,7 @@ module WhyCommand =
         |> String.concat Environment.NewLine
 
     let private json (names: (string * string) list) (explanation: WhyView) : string =
-        use buffer = new MemoryStream()
-
-        using (new Utf8JsonWriter(buffer)) (fun writer ->
-            writer.WriteStartObject()
+        JsonText.ofObject (fun writer ->
             writer.WriteString("member", explanation.Member)
 
             writer.WriteString("name", Map names |> Map.tryFind explanation.Member |> Option.defaultValue "")
@@ -79,14 +73,7 @@ module WhyCommand =
                 writer.WriteString("text", step.Text)
                 writer.WriteEndObject()
 
-            writer.WriteEndArray()
-            writer.WriteEndObject())
-
-        Encoding.UTF8.GetString(buffer.ToArray())
-
-    /// Whether the agent explains as well as this tool. One of the first release, whose status has no hints, knows fewer causes.
-    let private explainsWellAsync (agent: string) (stop: CancellationToken) : Task<Result<bool, string>> =
-        AgentInquiry.askAsync agent "status" (fun (status: StatusView) -> not (isNull status.Hints)) stop
+            writer.WriteEndArray())
 
     /// The explanation from all sources. An agent that cannot be asked is named on stderr and left out; if there is no other
     /// source, that is a failure.
@@ -120,17 +107,12 @@ module WhyCommand =
                     "no agent can be asked; type the URL of one that runs, or --recording member.swimrec"
 
             let views, noticed, hints = answers |> Seq.choose Result.toOption |> List.ofSeq |> List.unzip3
-            let all = List.concat noticed @ List.collect (Evidence.ofRecording RuleChanges.all) recordings
+            let all = List.concat noticed @ List.collect Evidence.ofRecording recordings
             let evidence = Evidence.join all
 
             // With nothing added to its evidence or taken from it, the explanation of an agent stands.
-            let! stands =
-                match agents, recordings with
-                | [ agent ], [] when evidence.Length = all.Length -> explainsWellAsync agent stop
-                | _ -> Task.FromResult(Ok false)
-
-            match stands with
-            | Ok true -> return views.Head
+            match agents, recordings with
+            | [ _ ], [] when evidence.Length = all.Length -> return views.Head
             | _ -> return Why.ViewOf(SwimExplanation.Of(member', evidence, List.concat hints), [])
         }
 
