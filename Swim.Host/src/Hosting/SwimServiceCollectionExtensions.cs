@@ -141,7 +141,6 @@ public static class SwimServiceCollectionExtensions
         SwimService Hosted(IServiceProvider provider)
         {
             Service(provider).HostStart.IncludeCaller();
-            LogOutdatedPackages(provider);
             return Service(provider);
         }
     }
@@ -163,15 +162,5 @@ public static class SwimServiceCollectionExtensions
                     one.ServiceType == typeof(ISeedProvider) && name.Equals(one.ServiceKey)
                 )
         );
-    }
-
-    /// <summary>Logs what <c>VersionCheck.cs</c> has found. It uses no queue, because the next hosted service may end the process.</summary>
-    private static void LogOutdatedPackages(IServiceProvider services)
-    {
-        if (AppContext.GetData("Swim.OutdatedPackages") is string[] problems)
-        {
-            var logger = MemberLogs.LoggerOf(services);
-            Array.ForEach(problems, problem => Log.OutdatedPackage(logger, problem));
-        }
     }
 }

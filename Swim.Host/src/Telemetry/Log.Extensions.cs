@@ -5,9 +5,6 @@ namespace Swim.Host;
 /// <content>The entries about the start of a service's member, and about its extensions.</content>
 internal static partial class Log
 {
-    [LoggerMessage(79, LogLevel.Warning, "{Problem}")]
-    public static partial void OutdatedPackage(ILogger logger, string problem);
-
     [LoggerMessage(
         87,
         LogLevel.Warning,
