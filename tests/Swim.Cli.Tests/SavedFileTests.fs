@@ -1,4 +1,4 @@
-/// Files as editors, Windows and spreadsheets save them.
+/// Files as editors and Windows save them.
 module Swim.Cli.Tests.SavedFileTests
 
 open System.IO
@@ -15,8 +15,6 @@ let private forms: (string * string * Encoding) list =
         "\n", " \n\n\t", Encoding.ASCII
         "\n", "\r\n", Encoding.Unicode
         "\n", "\n", Encoding.BigEndianUnicode
-        "\n", "\r\n", UnicodeEncoding(false, false)
-        "\n", "\n\uFEFF", Encoding.UTF8
     ]
 
 let private formsOfScenarios: (string * string * Encoding) list =
@@ -24,8 +22,6 @@ let private formsOfScenarios: (string * string * Encoding) list =
         " ", "\u00A0", Encoding.UTF8
         " ", "\t", Encoding.ASCII
         "few", "f\u00FCnf", Encoding.Latin1
-        "\n", "\n;;\n,,\n", Encoding.ASCII
-        "at 10s split 1,2 | 3", "\"at 10s split 1,2 | 3\";;", Encoding.ASCII
     ]
 
 let tests: Test =
@@ -51,6 +47,20 @@ let tests: Test =
                 File.WriteAllText(path, "\r\nOur outage\r\n" + scenario)
                 let error = (Tool.run $"simulate --scenario {path} --print").Error
                 Expect.isMatch error "line 2: .*put # before a title" "where, and what"
+
+            Tool.testInFolder "a scenario in UTF-16 without a mark, or as a table, is refused with its cause"
+            <| fun folder ->
+                let path = folder.File "scenario.txt"
+
+                for text, encoding, error in
+                    [
+                        scenario, UnicodeEncoding(false, false) :> Encoding, "save it as UTF-8"
+                        "time;action\n" + scenario, Encoding.UTF8, "line 1: no line begins with 'time;action'"
+                    ] do
+                    File.WriteAllText(path, text, encoding)
+                    let printed = Tool.run $"simulate --scenario {path} --print"
+                    Expect.equal printed.Code 2 "refused"
+                    Expect.stringContains printed.Error error "the cause"
 
             testCase "a number that may mean milliseconds is refused"
             <| fun () ->

@@ -67,7 +67,7 @@ let private isDeclared (name: string) =
         || declares $@"^module (internal )?[\w.]+\.{owner}\r?$" ""
 
     let inType (_, text: string) =
-        Regex.IsMatch(text, $@"^type {owner}( =|<)", RegexOptions.Multiline)
+        Regex.IsMatch(text, $@"^type (internal )?{owner}( =|<)", RegexOptions.Multiline)
         && Regex.IsMatch(text, $@"^    (static )?member (\w+\.)?{part}\b", RegexOptions.Multiline)
 
     let inCSharp (_, text: string) =

@@ -13,13 +13,14 @@ type Digest =
         Connection: ConnectionState
         Flags: bool list
         Token: uint64
-        Probe: Probe<TestId>
+        /// Boxed like the tombstones, because the type is internal to the core.
+        Probe: obj
         PendingReply: PacketHeader<TestId> voption
         Claims: string list
         Seed: uint64
         Records: MemberRecord<TestId> list
         RecordBounds: int list
-        Stones: Tombstone<TestId> list
+        Stones: obj
         StoneBounds: uint64 list
         Updates: (MemberRecord<TestId> * int list) list
         Broadcasts: (string * int list) list

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Swim.Repository.Tests;
 
 /// <summary>
@@ -29,40 +27,6 @@ public sealed class CoreApiTests
                 ? []
                 : [.. differences, "If that is meant, type .ci/api, which writes it down."]
         );
-    }
-
-    /// <summary>
-    /// A type that is public only because a release had it, or because the state contains it, is hidden from IntelliSense. A
-    /// new public type must be added here or be hidden.
-    /// </summary>
-    [Fact]
-    public void IntelliSense_shows_only_the_types_that_a_user_of_the_core_needs()
-    {
-        const string OfEveryUser = """
-            Accuser`1 ChangeCause ConfigFault ConnectionState EvidenceKind MemberRecord`1 MemberStatus MessageKind
-            PacketChannel PacketHeader`1 PeriodicSetting SharedItem SharedItem`1 SharedItemKind SwimConfig SwimError
-            SwimEvent`1 SwimEventKind
-            """;
-        const string OfTheStep = """
-            BroadcastKey Effect`1 Effects`1 Event`1 Evidence Evidence`1 IIdentityOperations`1 ISizes`1 MemberRecord
-            MemberTable MemberTable`1 Message Message`1 Packet Packet`1 PacketExtras`1 PeriodicPatterns Protocol Rules
-            Rules`1 State State`1 StateChange SyncPart Timer`1
-            """;
-        const string OfDriving = """
-            IEffectHandler`1 IStepObserver`1 JoinAction JoinDecision JoinPhase JoinPolicy JoinProgress JoinSettings
-            JoinView MemberDriver`1 OfferAnswer StepRunner`1
-            """;
-        var expected = $"{OfEveryUser} {OfTheStep} {OfDriving}".ReplaceLineEndings(" ").Split(' ');
-
-        var visible = typeof(Core.State<>)
-            .Assembly.GetExportedTypes()
-            .Where(type => !type.IsNested && type.Namespace is "Swim" or "Swim.Core")
-            .Where(type =>
-                type.GetCustomAttribute<EditorBrowsableAttribute>()?.State != EditorBrowsableState.Never
-            )
-            .Select(type => type.Name);
-
-        Assert.Equal(expected.Order(StringComparer.Ordinal), visible.Order(StringComparer.Ordinal));
     }
 
     /// <summary>Else the first test would hold of a text that leaves out what breaks callers.</summary>

@@ -16,6 +16,7 @@ public sealed class InternalsTests
         "Swim.Caching -> Swim.Caching.FusionCache",
         "Swim.Caching -> Swim.Caching.OutputCache",
         "Swim.Core -> Swim.CSharp",
+        "Swim.Core -> Swim.Host",
         "Swim.Core -> Swim.Partitioning",
         "Swim.Core -> Swim.Simulation",
         "Swim.Core -> swim",
@@ -26,6 +27,7 @@ public sealed class InternalsTests
         "Swim.Host -> Swim.Web",
         "Swim.Host -> Swim.Yarp",
         "Swim.Host -> swim",
+        "Swim.Simulation -> swim",
     ];
 
     [Fact]
@@ -43,16 +45,16 @@ public sealed class InternalsTests
         Assert.Equal(Production, shown.Order(StringComparer.Ordinal));
     }
 
-    [Theory]
-    [InlineData("Swim.CSharp/VersionCheck.cs")]
-    [InlineData("Swim.Core/buildTransitive/Swim.Core.targets")]
-    public void The_check_of_versions_knows_exactly_the_libraries_that_share_internals(string file)
+    [Fact]
+    public void The_check_of_versions_knows_exactly_the_libraries_that_share_internals()
     {
         var sharing = Production.SelectMany(pair => pair.Split(" -> ")).Except(["swim", "Swim.Simulation"]);
         var known = Regex
-            .Matches(RepositoryFiles.Read(file), @"(?<=["";])Swim\.[A-Za-z.]+(?=["";])")
-            .Select(match => match.Value)
-            .Except(["Swim.OutdatedPackages"]);
+            .Matches(
+                RepositoryFiles.Read("Swim.Core/buildTransitive/Swim.Core.targets"),
+                @"(?<=["";])Swim\.[A-Za-z.]+(?=["";])"
+            )
+            .Select(match => match.Value);
 
         Assert.Equal(sharing.Order(StringComparer.Ordinal), known.Order(StringComparer.Ordinal));
     }

@@ -1,6 +1,5 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open Swim
 
 /// The lists, made once for each type of identity.
@@ -118,7 +117,6 @@ type private AllChecks<'Id when 'Id: equality> private () =
 /// step check is about one step, and states a rule a second time in another way. Unit tests, fuzzing, replays and
 /// the simulator run this one list.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
 module Checks =
 
     /// The invariants.

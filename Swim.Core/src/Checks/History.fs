@@ -1,6 +1,5 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open Swim
 
 open System.Collections.Generic
@@ -30,7 +29,6 @@ module internal Key =
 /// that are pending, the addresses that are up by its events, and the highest incarnations received. Only the
 /// invariants need it; the protocol does not.
 [<Sealed>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
 type History<'Id when 'Id: equality>(identities: IIdentityOperations<'Id>) =
 
     // By the incarnation, and by the confirmations that the timer waits for.

@@ -1,11 +1,9 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open Swim
 
 /// One step as an observer sees it. `History` has taken the step in already.
 [<NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
 type Observation<'Id when 'Id: equality> =
     {
         Rules: Rules<'Id>
@@ -18,7 +16,6 @@ type Observation<'Id when 'Id: equality> =
 
 /// A property that holds after every step of every member.
 [<NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
 type Invariant<'Id when 'Id: equality> =
     {
         /// The name, the same in the TLA+ specification where it is stated there.

@@ -1,14 +1,12 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open Swim
 
 open System.Collections.Generic
 
 /// Invariants of what a member sends and what waits to be sent, and of the timers that make it send.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module PacketChecks =
+module internal PacketChecks =
 
     /// Whether the updates of this packet come from the backlog.
     let private drawsOnBacklog (seen: Observation<'Id>) (packet: Packet<'Id>) =

@@ -2,7 +2,6 @@ namespace Swim.Core
 
 open Swim
 
-
 /// Checks of the packets that a step sends.
 [<RequireQualifiedAccess>]
 module internal SendChecks =

@@ -1,12 +1,10 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open Swim
 
 /// Invariants of what a member knows: its table, its identity, its connection and its timers.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module TableChecks =
+module internal TableChecks =
 
     /// No record is about our own identity.
     let noPeerIsOurselves (seen: Observation<'Id>) =

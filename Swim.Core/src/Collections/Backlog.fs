@@ -1,7 +1,5 @@
 namespace Swim.Core
 
-open System.ComponentModel
-
 /// The pile of the entries with equally many transmissions left and of equal size; the one that was added last is
 /// on top. Some of them wait no more, as they were replaced, removed or sent since; they are skipped when they
 /// reach the top.
@@ -12,9 +10,7 @@ type internal Bucket<'Item> = { Key: int; mutable Top: BacklogEntry<'Item> }
 /// by (transmissions left, size) in the order of sending. Adding, replacing and sending cost the same at any
 /// length. The step that made a backlog may change it in place.
 [<Sealed>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type Backlog<'Item>
-    internal
+type internal Backlog<'Item>
     (
         owner: Owner,
         entries: Vector<BacklogEntry<'Item>>,
@@ -25,16 +21,16 @@ type Backlog<'Item>
 
     let mutable entries = entries
 
-    member internal _.Owner = owner
+    member _.Owner = owner
 
-    member internal _.Entries: byref<Vector<BacklogEntry<'Item>>> = &entries
-    member val internal Index = index with get, set
-    member val internal Buckets = buckets with get, set
+    member _.Entries: byref<Vector<BacklogEntry<'Item>>> = &entries
+    member val Index = index with get, set
+    member val Buckets = buckets with get, set
 
     /// The number of entries in the piles, including those that wait no more.
-    member val internal Piled = piled with get, set
+    member val Piled = piled with get, set
 
-    member internal backlog.Copy(next: Owner) : Backlog<'Item> =
+    member backlog.Copy(next: Owner) : Backlog<'Item> =
         Backlog(next, backlog.Entries, backlog.Index, Arrays.copy backlog.Buckets, backlog.Piled)
 
     /// The number of entries that wait.

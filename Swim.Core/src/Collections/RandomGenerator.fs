@@ -1,12 +1,9 @@
 namespace Swim.Core
 
-open System.ComponentModel
-
 /// The random generator of a state (SplitMix64): one word, so a state that is kept, copied or replayed draws the
 /// same numbers again. It is not fit for secrets.
 [<Struct>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type RandomGenerator =
+type internal RandomGenerator =
     {
         /// The random seed of the next draw.
         mutable Seed: uint64
@@ -14,8 +11,7 @@ type RandomGenerator =
 
 /// Draws from a `RandomGenerator`. Each draw changes the generator.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module RandomGenerator =
+module internal RandomGenerator =
 
     /// A generator that starts from a random seed, for which every value is good.
     let create (randomSeed: uint64) : RandomGenerator = { Seed = randomSeed }

@@ -1,7 +1,5 @@
 namespace Swim.Core
 
-open System.ComponentModel
-
 /// An inner node of the trie, with its children. Above the leaves these are the leaves, which are plain arrays.
 [<AllowNullLiteral; Sealed>]
 type internal VectorNode<'T>(owner: Owner, children: VectorNode<'T>[], leaves: 'T[][]) =
@@ -31,19 +29,18 @@ module internal VectorShape =
 /// A persistent sequence (a trie of wide nodes): lookup, update, append and removal at the end cost a few array
 /// reads at any length. Old versions stay valid.
 [<Sealed>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type Vector<'T> internal (count: int, shift: int, root: VectorNode<'T>) =
+type internal Vector<'T>(count: int, shift: int, root: VectorNode<'T>) =
 
     /// The number of values.
     member _.Count = count
 
     /// The shift that gives the child of the root for an index.
-    member internal _.Shift = shift
+    member _.Shift = shift
 
-    member internal _.Root = root
+    member _.Root = root
 
     /// The node above the leaf of an index.
-    member inline internal vector.NodeOf(index: int) : VectorNode<'T> =
+    member inline vector.NodeOf(index: int) : VectorNode<'T> =
         let mutable node = vector.Root
         let mutable level = vector.Shift
 
@@ -53,7 +50,7 @@ type Vector<'T> internal (count: int, shift: int, root: VectorNode<'T>) =
 
         node
 
-    member inline internal vector.LeafOf(index: int) : 'T[] =
+    member inline vector.LeafOf(index: int) : 'T[] =
         vector.NodeOf(index).Leaves[(index >>> VectorShape.LeafBits) &&& VectorShape.InnerMask]
 
     /// The value at `index`, from 0 to `Count` - 1.
@@ -61,8 +58,7 @@ type Vector<'T> internal (count: int, shift: int, root: VectorNode<'T>) =
         with get (index: int): 'T = vector.LeafOf(index)[index &&& VectorShape.LeafMask]
 
     /// A reference to the value at `index`, without a copy.
-    member internal vector.Reference(index: int) : inref<'T> =
-        &vector.LeafOf(index)[index &&& VectorShape.LeafMask]
+    member vector.Reference(index: int) : inref<'T> = &vector.LeafOf(index)[index &&& VectorShape.LeafMask]
 
 [<RequireQualifiedAccess>]
 module internal Vector =

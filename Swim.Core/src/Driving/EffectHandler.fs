@@ -7,7 +7,7 @@ open Swim
 // R9.5
 /// A broadcast handler's verdict on a custom broadcast that arrived in a packet.
 [<Struct; IsReadOnly; NoEquality; NoComparison>]
-type OfferAnswer =
+type internal OfferAnswer =
     /// The broadcast is malformed. The remaining broadcasts of the packet are not offered to the handler.
     | Invalid
     /// The handler already knows the broadcast or a newer one, so it is not passed on.
@@ -22,7 +22,7 @@ type OfferAnswer =
 
 /// Performs the I/O that a `MemberDriver` requests: it sends packets, sets timers and passes events to the
 /// application. The driver calls it in the order of the effects.
-type IEffectHandler<'Id when 'Id: equality> =
+type internal IEffectHandler<'Id when 'Id: equality> =
 
     /// Encodes a packet and sends it. Returns `SwimError.Encode` if it cannot be encoded, or else
     /// `SwimError.None`.

@@ -5,7 +5,7 @@ open Swim
 
 /// The intervals at which a member contacts its seeds and other members in order to join a cluster.
 [<Struct; NoComparison>]
-type JoinSettings =
+type internal JoinSettings =
     {
         /// The delay before the seeds are contacted for the second time, which doubles with each further
         /// attempt. It must be more than zero.
@@ -26,7 +26,7 @@ type JoinSettings =
 
 /// The facts about the local member from which `JoinPolicy.decide` chooses the next step of joining.
 [<Struct; NoComparison>]
-type JoinView =
+type internal JoinView =
     {
         // R4.1
         /// Whether the local member is alone (Idle), connected to others (Active), or no longer takes part
@@ -40,7 +40,7 @@ type JoinView =
 
 // R8.1
 /// The receivers to which a joining member sends its next `Announce`, the packet that asks to join.
-type JoinAction =
+type internal JoinAction =
     /// The joining member sends no join request now.
     | Rest = 0uy
     /// The joining member sends a join request (`Announce`) to each seed that is not yet an active member.
@@ -51,7 +51,7 @@ type JoinAction =
 
 /// The result of `JoinPolicy.decide`: whom a joining member contacts now, and when it decides again.
 [<Struct; NoComparison>]
-type JoinDecision =
+type internal JoinDecision =
     {
         /// Whether the joining member now contacts its seeds, one active member, or no member.
         Action: JoinAction
@@ -64,7 +64,7 @@ type JoinDecision =
     }
 
 /// The stage that a member has reached in joining a cluster.
-type JoinPhase =
+type internal JoinPhase =
     /// The member contacts its seeds repeatedly, until one of them is an active member.
     | AskingSeeds = 0uy
     /// The member asks active members for the members that they know, until the answers name no new one.
@@ -74,7 +74,7 @@ type JoinPhase =
 
 /// The state of a join, which the caller keeps between two calls of `JoinPolicy.decide`.
 [<Struct; NoComparison>]
-type JoinProgress =
+type internal JoinProgress =
     {
         /// The stage that the member has reached in joining.
         Phase: JoinPhase
@@ -97,7 +97,7 @@ type JoinProgress =
 /// The algorithm for joining a cluster, as pure functions: whom to contact, when to retry, and when to stop.
 /// The host runs it over sockets, and the simulator over its virtual network.
 [<RequireQualifiedAccess>]
-module JoinPolicy =
+module internal JoinPolicy =
 
     /// The number of consecutive requests that bring no new member, after which a joining member stops asking
     /// for more members.

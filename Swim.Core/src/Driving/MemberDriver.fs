@@ -7,7 +7,7 @@ open Swim
 /// effects and received custom broadcasts to an `IEffectHandler`. It does no I/O itself. Only one thread may
 /// drive it at a time, but any thread may read `State`.
 [<Sealed>]
-type MemberDriver<'Id when 'Id: equality>
+type internal MemberDriver<'Id when 'Id: equality>
     /// Creates a driver that begins in the state `start`, runs its protocol steps with `runner`, and passes
     /// their effects to `handler`.
     (startRules: Rules<'Id>, start: State<'Id>, runner: StepRunner<'Id>, handler: IEffectHandler<'Id>) =
@@ -26,7 +26,7 @@ type MemberDriver<'Id when 'Id: equality>
     member _.State: State<'Id> = state
 
     /// Registers the step listener.
-    member internal _.Listen(next: IStepListener<'Id>) : unit = listener <- next
+    member _.Listen(next: IStepListener<'Id>) : unit = listener <- next
 
     /// The configuration and the operations on identities with which the driver processes the next event.
     member _.Rules = rules
@@ -77,7 +77,7 @@ type MemberDriver<'Id when 'Id: equality>
 
         error
 
-    member internal driver.Offer(sender: 'Id, payload: Payload) : SwimError =
+    member driver.Offer(sender: 'Id, payload: Payload) : SwimError =
         try
             match handler.Offer(sender, payload) with
             | Fresh(key, kept) ->

@@ -4,7 +4,7 @@ open Swim
 
 /// Receives a callback for every protocol step of a `MemberDriver`, before the step's effects are carried
 /// out, for example to record it. The driver calls it on the thread of the step, and it must not throw.
-type IStepObserver<'Id when 'Id: equality> =
+type internal IStepObserver<'Id when 'Id: equality> =
 
     /// Called once when the observer is registered. Returns the rules that the driver uses from then on:
     /// either `rules` itself, or a copy whose functions are wrapped so that the observer sees their results.

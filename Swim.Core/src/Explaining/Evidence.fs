@@ -6,7 +6,7 @@ open Swim
 /// An observation from one protocol step, such as a failed probe or a confirmed suspicion, that can explain
 /// why a member went Down.
 [<NoEquality; NoComparison>]
-type Evidence<'TIdentity> =
+type internal Evidence<'TIdentity> =
     {
         /// The kind of the observation, such as a failed probe or a refuted suspicion.
         Kind: EvidenceKind
@@ -44,7 +44,7 @@ type Evidence<'TIdentity> =
 /// Derives from protocol steps the observations that can explain why a member went Down. Running members,
 /// recordings and simulations all use it.
 [<RequireQualifiedAccess>]
-module Evidence =
+module internal Evidence =
 
     let private between kind (before: MemberRecord<'Id>) (after: MemberRecord<'Id>) : Evidence<'Id> =
         {

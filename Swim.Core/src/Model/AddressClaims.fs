@@ -1,12 +1,10 @@
 namespace Swim.Core
 
 open System
-open System.ComponentModel
 
 /// What a member remembers, for a short time, of claims to its address (R13.5, R13.6).
 [<NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type AddressClaims<'Id> =
+type internal AddressClaims<'Id> =
     {
         /// How often our identity was renewed since a timer last reset this number, at most `MaxRenewals`, or
         /// `MaxFinalRenewals` where a Down is final.
@@ -22,8 +20,7 @@ type AddressClaims<'Id> =
 
 /// The bounds of `AddressClaims`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module AddressClaims =
+module internal AddressClaims =
 
     /// The renewals that the protocol takes by itself before it waits for the first time (R13.5).
     [<Literal>]

@@ -1,13 +1,11 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open System.Runtime.CompilerServices
 
 /// What must be the same at all members, as sums (R16.1): one for each of 256 ranges of the places of addresses, and
 /// one of all. A sum does not depend on an order, and a change of one record costs the same in any cluster.
 [<Struct; IsReadOnly; NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type Digest =
+type internal Digest =
 
     val internal total: uint64
     val internal sums: Vector<uint64>
@@ -18,12 +16,11 @@ type Digest =
     member digest.Total = digest.total
 
     /// The sum of each range, in the order of the places.
-    member internal digest.Sums = digest.sums
+    member digest.Sums = digest.sums
 
 /// Making and comparing digests.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module Digest =
+module internal Digest =
 
     /// The number of ranges.
     [<Literal>]
@@ -50,7 +47,7 @@ module Digest =
         ofRecord (fingerprint ^^^ (version * 0xD6E8FEB86659FD93UL) ^^^ (key <<< 32)) 0x5AFEus
 
     /// Adds `difference` to the total, and to the sum of the range that contains this place.
-    let internal add (owner: Owner) (place: uint32) (difference: uint64) (digest: Digest) : Digest =
+    let add (owner: Owner) (place: uint32) (difference: uint64) (digest: Digest) : Digest =
         if difference = 0UL then
             digest
         else

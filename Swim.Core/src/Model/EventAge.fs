@@ -9,7 +9,7 @@ type internal AgeCarriage =
     | Required = 0uy
     /// Gossip leaves the age out if it lacks room, because this member may have no stream for the content of a notice.
     | Optional = 1uy
-    /// This packet has no age, like each packet of an earlier release.
+    /// This packet has no age.
     | Omitted = 2uy
 
 /// R17.11: how old an event was when it reached this member, and when it arrived. Packets carry only durations, because clocks differ. The core has no clock,
@@ -48,7 +48,7 @@ type internal EventAge(arrivedAt: int64, atArrival: int64, carriage: AgeCarriage
 [<RequireQualifiedAccess>]
 module internal EventAge =
 
-    /// In a packet, the age follows its event in the form of an answer with this key, which members of earlier releases ignore.
+    /// In a packet, the age follows its event in the form of an answer with this key.
     [<Literal>]
     let Key = "swim:age"
 

@@ -1,7 +1,6 @@
 namespace Swim.Core
 
 open System
-open System.ComponentModel
 open System.Runtime.CompilerServices
 open Swim
 
@@ -17,14 +16,13 @@ type internal ItemRow<'Id> =
 
 /// The states and events that are known (R17.2), one for each key or event.
 [<Sealed>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type ItemTable<'Id> internal (rows: Vector<ItemRow<'Id>>, index: IndexNode, digest: Digest, usage: TableUsage)
+type internal ItemTable<'Id>(rows: Vector<ItemRow<'Id>>, index: IndexNode, digest: Digest, usage: TableUsage)
     =
 
-    member internal _.Rows = rows
-    member internal _.Index = index
+    member _.Rows = rows
+    member _.Index = index
 
-    member internal _.Usage = usage
+    member _.Usage = usage
 
     /// The digest of the states and the fresh events (R16.1).
     member _.Digest = digest
@@ -38,8 +36,7 @@ type ItemTable<'Id> internal (rows: Vector<ItemRow<'Id>>, index: IndexNode, dige
 
 /// Reads and changes of an `ItemTable`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module ItemTable =
+module internal ItemTable =
 
     /// A table without items.
     let empty<'Id> () : ItemTable<'Id> =
@@ -73,7 +70,7 @@ module ItemTable =
 
     /// What remains of the events of a member that are forgotten: the latest of them, in the form of metadata, which the
     /// table has no other use for. So there is one for each address.
-    let internal trace (event: SharedItem<'Id>) : SharedItem<'Id> =
+    let trace (event: SharedItem<'Id>) : SharedItem<'Id> =
         SharedItem(SharedItemKind.Metadata, "", event.Owner, event.Version, 0, ReadOnlyMemory.Empty)
 
     /// The same number for a key on every machine (FNV-1a).
@@ -101,7 +98,7 @@ module ItemTable =
         digestWith (identities.Fingerprint item.Owner) item
 
     /// The position of the item about the same thing, or -1.
-    let internal find identities (item: SharedItem<'Id>) (table: ItemTable<'Id>) : int =
+    let find identities (item: SharedItem<'Id>) (table: ItemTable<'Id>) : int =
         table.Index
         |> HashIndex.findWhere (hashOf identities item) (fun position ->
             isSameThing identities table[position] item)
@@ -112,13 +109,13 @@ module ItemTable =
     let private place identities (item: SharedItem<'Id>) = HashIndex.place (hashOf identities item)
 
     /// R17.10: whether there is room for an item with its content.
-    let internal hasRoom identities room claim (item: SharedItem<'Id>) (table: ItemTable<'Id>) : bool =
+    let hasRoom identities room claim (item: SharedItem<'Id>) (table: ItemTable<'Id>) : bool =
         let position = find identities item table
         let known = if position < 0 then ValueNone else ValueSome table[position]
         ItemRoom.admits room claim known item table.Usage
 
     /// Puts an item at `position`, where one about the same thing is, or at the end.
-    let internal put identities owner position (row: ItemRow<'Id>) (table: ItemTable<'Id>) : ItemTable<'Id> =
+    let put identities owner position (row: ItemRow<'Id>) (table: ItemTable<'Id>) : ItemTable<'Id> =
         let added = count identities row
         let usage = ItemRoom.including row.Item table.Usage
 
@@ -134,7 +131,7 @@ module ItemTable =
             ItemTable(Vector.set owner position row table.Rows, table.Index, digest, usage)
 
     /// Removes the item at `position`. The last one takes its place.
-    let internal remove identities owner position (table: ItemTable<'Id>) : ItemTable<'Id> =
+    let remove identities owner position (table: ItemTable<'Id>) : ItemTable<'Id> =
         let removed = table.Rows[position]
         let last = table.Count - 1
 

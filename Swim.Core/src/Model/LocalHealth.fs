@@ -1,12 +1,10 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open System.Runtime.CompilerServices
 
 /// A ping that we made for another member, and that was not answered yet (R14.1).
 [<Struct; IsReadOnly; NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type HelpedProbe<'Id> =
+type internal HelpedProbe<'Id> =
     {
         /// The member that asked for it.
         Origin: 'Id
@@ -18,8 +16,7 @@ type HelpedProbe<'Id> =
 
 /// How a member is doing in its own view (R14.1, R14.4), and the pings that it makes for others.
 [<NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type LocalHealth<'Id> =
+type internal LocalHealth<'Id> =
     {
         /// From 0, which is good, to `MaxLocalHealth`.
         Score: int
@@ -31,8 +28,7 @@ type LocalHealth<'Id> =
 
 /// The bounds of `LocalHealth`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module LocalHealth =
+module internal LocalHealth =
 
     /// The pings for others that a member remembers; what exceeds that is not answered by a Nack (R14.1).
     [<Literal>]

@@ -28,7 +28,7 @@ type MemberTable<'Id>
     // R16.1
     /// The checksums of the table's records, which two members compare to find out whether their tables
     /// differ.
-    member val Digest: Digest = digest with get, internal set
+    member val internal Digest: Digest = digest with get, set
 
     /// The number of active members that were already probed in the current pass through the table.
     member val Cursor = cursor with get, internal set

@@ -1,6 +1,6 @@
 namespace Swim.Core
 
-/// The set of protocol rules that a member follows. Older editions have higher numbers, and serve only to replay recordings of earlier releases.
+/// The set of protocol rules that a member follows. Older editions have higher numbers, and serve only to replay recordings of earlier formats.
 type internal RuleEdition =
     /// All rules.
     | Current = 0uy

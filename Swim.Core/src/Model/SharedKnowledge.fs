@@ -1,13 +1,11 @@
 namespace Swim.Core
 
 open System
-open System.ComponentModel
 open Swim
 
 /// What a member knows of what all members share (R17), beside the metadata of others, which are in its table.
 [<NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type SharedKnowledge<'Id> =
+type internal SharedKnowledge<'Id> =
     {
         /// What we say of ourselves, if anything.
         Metadata: SharedItem<'Id> voption
@@ -21,8 +19,7 @@ type SharedKnowledge<'Id> =
 
 /// Making `SharedKnowledge`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module SharedKnowledge =
+module internal SharedKnowledge =
 
     /// How long after its publication an event is fresh: a member that missed it gets it by a sync. It is remembered as long again.
     let Freshness = TimeSpan.FromMinutes 1.0

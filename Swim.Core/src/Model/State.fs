@@ -1,13 +1,11 @@
 namespace Swim.Core
 
 open System
-open System.ComponentModel
 open System.Runtime.CompilerServices
 open Swim
 
 /// How a probe was answered (R7.4).
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type ProbeAnswer =
+type internal ProbeAnswer =
     /// Not, or not yet.
     | Pending = 0uy
     /// By the target itself.
@@ -16,8 +14,7 @@ type ProbeAnswer =
     | Indirect = 2uy
 
 /// The current probe (R7). At most one is in progress.
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type Probe<'Id> =
+type internal Probe<'Id> =
     {
         /// The number of the current or last probe.
         Number: uint32
@@ -38,8 +35,7 @@ type Probe<'Id> =
 
 /// Making a `Probe`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module Probe =
+module internal Probe =
 
     /// No probe is in progress. `number` is that of the last probe, from which the numbers continue.
     let none (number: uint32) : Probe<'Id> =
@@ -54,8 +50,7 @@ module Probe =
 
 /// The questions to Down members whether they are back, soon after one went (R15.2).
 [<NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type DownQuestions =
+type internal DownQuestions =
     {
         /// The sequence number of the timer that counts; timers with another one do nothing.
         Sequence: uint64
@@ -67,16 +62,14 @@ type DownQuestions =
 
 /// Making `DownQuestions`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module DownQuestions =
+module internal DownQuestions =
 
     /// No member went Down yet.
     let none: DownQuestions = { Sequence = 0UL; IsPending = false; Age = TimeSpan.Zero }
 
 /// One custom broadcast in the backlog (R8.7).
 [<Struct; IsReadOnly; NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type BroadcastItem =
+type internal BroadcastItem =
     {
         /// The key that the handler gave it.
         Key: BroadcastKey
@@ -133,22 +126,22 @@ type State<'Id> internal (source: State<'Id>) =
     // R12.7
     /// The markers of members that were removed from the table, which keep delayed packets from restoring
     /// them.
-    member val Tombstones: Tombstones<'Id> = source.Tombstones with get, internal set
+    member val internal Tombstones: Tombstones<'Id> = source.Tombstones with get, set
 
     /// The queue of membership updates that the local member still has to spread by gossip.
-    member val Updates: Backlog<MemberRecord<'Id>> = source.Updates with get, internal set
+    member val internal Updates: Backlog<MemberRecord<'Id>> = source.Updates with get, set
 
     /// The queue of custom broadcasts that the local member still has to spread by gossip.
-    member val Broadcasts: Backlog<BroadcastItem> = source.Broadcasts with get, internal set
+    member val internal Broadcasts: Backlog<BroadcastItem> = source.Broadcasts with get, set
 
     // R14.1, R14.4
     /// The local member's estimate of its own health, which worsens when it gets few answers or runs late.
-    member val Health: LocalHealth<'Id> = source.Health with get, internal set
+    member val internal Health: LocalHealth<'Id> = source.Health with get, set
 
     /// What we remember while many others are silent (R14.7 to R14.11).
     member val internal RollCall: RollCall<'Id> = source.RollCall with get, set
 
-    /// Which rules this member has: all, unless the recording of an earlier release is replayed.
+    /// Which rules this member has: all, unless a recording of an earlier format is replayed.
     member val internal RuleEdition: RuleEdition = source.RuleEdition with get, set
 
     /// R17.10: the limit for this member's own items. Only tests make it smaller, so that they can fill the table.
@@ -191,11 +184,11 @@ type State<'Id> internal (source: State<'Id>) =
     // R15.2
     /// The schedule on which the local member contacts members that recently went Down, to see whether they
     /// are back.
-    member val DownQuestions: DownQuestions = source.DownQuestions with get, internal set
+    member val internal DownQuestions: DownQuestions = source.DownQuestions with get, set
 
     // R7
     /// The local member's current probe of another member, or the last one if none is in progress.
-    member val Probe: Probe<'Id> = source.Probe with get, internal set
+    member val internal Probe: Probe<'Id> = source.Probe with get, set
 
     // R16.1
     /// The hash of the local member's identity, which is part of the checksums that members compare. It is
@@ -204,16 +197,16 @@ type State<'Id> internal (source: State<'Id>) =
 
     // R17
     /// The local copy of the data that all members replicate: metadata, states and events.
-    member val Shared: SharedKnowledge<'Id> = source.Shared with get, internal set
+    member val internal Shared: SharedKnowledge<'Id> = source.Shared with get, set
 
     // R16.2
     /// The progress of the local member's sync, in which it compares its table with that of another member.
-    member val Sync: SyncProgress<'Id> = source.Sync with get, internal set
+    member val internal Sync: SyncProgress<'Id> = source.Sync with get, set
 
     // R13.5, R13.6
     /// The bookkeeping of conflicts over the local member's address: how often it renewed its identity, and
     /// which senders it has informed of the new one.
-    member val Claims: AddressClaims<'Id> = source.Claims with get, internal set
+    member val internal Claims: AddressClaims<'Id> = source.Claims with get, set
 
     // R18.4
     /// The number of members that were added in this probe period because of packets from senders that have
@@ -235,7 +228,7 @@ type State<'Id> internal (source: State<'Id>) =
         and internal set (header: PacketHeader<'Id> voption) = state.Unanswered <- ValueOption.toOption header
 
     /// The state of the random number generator from which the protocol makes every random choice.
-    member val Random: RandomGenerator = source.Random with get, internal set
+    member val internal Random: RandomGenerator = source.Random with get, set
 
     /// A copy that can be changed without changing this one. `MemberwiseClone` takes several times as long.
     member internal state.Copy() : State<'Id> = State<'Id>(state)

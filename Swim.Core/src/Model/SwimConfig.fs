@@ -365,7 +365,7 @@ open Swim
 
 /// An F# active pattern for the optional periodic tasks of a `SwimConfig`.
 [<AutoOpen>]
-module PeriodicPatterns =
+module internal PeriodicPatterns =
 
     /// Matches a periodic task's setting as `Every setting` if the task is turned on, or as `Off` if the
     /// setting is null.

@@ -1,11 +1,9 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open Swim
 
 /// What a member does about digests that differ from its own.
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type SyncPhase =
+type internal SyncPhase =
     /// Nothing: as far as it knows, all agree.
     | Resting = 0uy
     /// A digest differed. It may be news on its way, so the member waits.
@@ -15,8 +13,7 @@ type SyncPhase =
 
 /// How far a member is in comparing what it knows with others (R16.2).
 [<NoEquality; NoComparison>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type SyncProgress<'Id> =
+type internal SyncProgress<'Id> =
     {
         Phase: SyncPhase
         /// The sequence number of the timer that counts; timers with another one do nothing.
@@ -35,8 +32,7 @@ type SyncProgress<'Id> =
 
 /// Making `SyncProgress`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module SyncProgress =
+module internal SyncProgress =
 
     /// The member did not compare anything yet.
     let none<'Id> : SyncProgress<'Id> =

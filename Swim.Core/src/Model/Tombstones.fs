@@ -1,13 +1,11 @@
 namespace Swim.Core
 
-open System.ComponentModel
 open System.Runtime.CompilerServices
 open Swim
 
 /// A forgotten Down member (R12.7).
 [<Struct; IsReadOnly>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type Tombstone<'Id> =
+type internal Tombstone<'Id> =
     {
         /// The identity that was Down when it was forgotten.
         Identity: 'Id
@@ -22,12 +20,11 @@ type Tombstone<'Id> =
 /// The tombstones (R12.7): they keep a delayed packet from bringing back a forgotten member. They are bounded in
 /// number (`Tombstones.Capacity`; the oldest is evicted) and in age (each has a timer).
 [<Sealed>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-type Tombstones<'Id>
-    internal (ring: Vector<Tombstone<'Id>>, index: IndexNode, nextSequence: uint64, count: int) =
+type internal Tombstones<'Id>
+    (ring: Vector<Tombstone<'Id>>, index: IndexNode, nextSequence: uint64, count: int) =
 
-    member internal _.Ring = ring
-    member internal _.Index = index
+    member _.Ring = ring
+    member _.Index = index
 
     /// The sequence number of the next tombstone.
     member _.NextSequence = nextSequence
@@ -37,8 +34,7 @@ type Tombstones<'Id>
 
 /// Reads and changes of `Tombstones`.
 [<RequireQualifiedAccess>]
-[<EditorBrowsable(EditorBrowsableState.Never)>]
-module Tombstones =
+module internal Tombstones =
 
     /// The largest number of tombstones of one member.
     [<Literal>]
@@ -74,12 +70,12 @@ module Tombstones =
         )
 
     /// Removes the tombstone with the address of `identity`, if there is one.
-    let internal remove identities owner (identity: 'Id) (stones: Tombstones<'Id>) =
+    let remove identities owner (identity: 'Id) (stones: Tombstones<'Id>) =
         let slot = findSlot identities identity stones
         if slot < 0 then stones else clear identities owner slot stones
 
     /// Removes the tombstone with that sequence number if it still stands.
-    let internal expire identities owner (sequence: uint64) (stones: Tombstones<'Id>) =
+    let expire identities owner (sequence: uint64) (stones: Tombstones<'Id>) =
         let slot = slotOf sequence
 
         if
@@ -93,7 +89,7 @@ module Tombstones =
 
     /// Adds a tombstone for a record that is forgotten; at capacity the oldest is evicted. Its sequence number is
     /// `NextSequence` of `stones`.
-    let internal add
+    let add
         (identities: IIdentityOperations<'Id>)
         owner
         (record: MemberRecord<'Id>)

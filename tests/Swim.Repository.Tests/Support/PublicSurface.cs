@@ -76,24 +76,24 @@ internal static class PublicSurface
 
 /// <summary>Shows types of the core and of F# in every way that a type can: the check has to see them all.</summary>
 [NoEquality]
-public abstract class Leaky<T> : Core.BroadcastKey, IEquatable<Core.RandomGenerator>
+public abstract class Leaky<T> : Core.BroadcastKey, IEquatable<Core.StateChange>
     where T : FSharpFunc<int, int>
 {
-    protected Core.Tombstone<T>? Field;
+    protected Core.MemberTable<T>? Field;
 
-    protected Leaky(Core.Tombstone<T> field) => Field = field;
+    protected Leaky(Core.MemberTable<T> field) => Field = field;
 
     public event EventHandler<Core.State<T>>? Happened;
 
     public Dictionary<string, FSharpOption<int>[]> Property { get; } = [];
 
-    public int this[Core.ProbeAnswer answer] => (int)answer;
+    public int this[Core.StateChange change] => (int)change;
 
-    public static void Method(in Core.Tombstone<T> tombstone) => _ = tombstone;
+    public static void Method(in Core.MemberTable<T> table) => _ = table;
 
-    public bool Equals(Core.RandomGenerator other) => Happened is null && Field is null;
+    public bool Equals(Core.StateChange other) => Happened is null && Field is null;
 
-    public override bool Equals(object? obj) => obj is Core.RandomGenerator other && Equals(other);
+    public override bool Equals(object? obj) => obj is Core.StateChange other && Equals(other);
 
     public override int GetHashCode() => 0;
 }

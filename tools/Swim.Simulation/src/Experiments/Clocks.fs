@@ -7,7 +7,7 @@ open Swim.Core
 /// The clocks of members in experiments. Members that begin at the same moment probe in step, which real
 /// members do not.
 [<RequireQualifiedAccess>]
-module Clocks =
+module internal Clocks =
 
     /// How many probe periods `outOfStep` takes.
     [<Literal>]

@@ -37,7 +37,10 @@ module OutcomeFile =
 
     /// The whole lines of a file as they are written here, however an editor saved them since.
     let private wholeLines (path: string) : string =
-        let text = File.ReadAllText path |> SavedText.lines |> String.concat "\n"
+        let text =
+            (File.ReadAllText path).ReplaceLineEndings("\n").Split('\n', StringSplitOptions.TrimEntries)
+            |> String.concat "\n"
+
         text.Substring(0, interruptedAt path text)
 
     /// The line of a case and its outcome. Durations are ticks of 100 ns.

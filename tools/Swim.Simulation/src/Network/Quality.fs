@@ -60,7 +60,7 @@ module Quality =
     let private million = 1_000_000
 
     /// Draws an event of this probability: whether it happens.
-    let happens (partsPerMillion: int) (random: byref<RandomGenerator>) : bool =
+    let internal happens (partsPerMillion: int) (random: byref<RandomGenerator>) : bool =
         partsPerMillion > 0 && RandomGenerator.below &random million < partsPerMillion
 
     let private between (random: byref<RandomGenerator>) (least: TimeSpan) (most: TimeSpan) : int64 =
@@ -74,10 +74,11 @@ module Quality =
             least.Ticks + int64 (RandomGenerator.next &random % uint64 (span + 1L))
 
     /// Draws a duration from zero to `most`, in ticks.
-    let upTo (most: TimeSpan) (random: byref<RandomGenerator>) : int64 = between &random TimeSpan.Zero most
+    let internal upTo (most: TimeSpan) (random: byref<RandomGenerator>) : int64 =
+        between &random TimeSpan.Zero most
 
     /// Draws how long a packet takes, in ticks.
-    let delay (latency: Latency) (random: byref<RandomGenerator>) : int64 =
+    let internal delay (latency: Latency) (random: byref<RandomGenerator>) : int64 =
         match latency with
         | Fixed delay -> delay.Ticks
         | Uniform(least, most) -> between &random least most

@@ -17,7 +17,7 @@ type Node<'Id when 'Id: equality> internal (number: int, timeline: Timeline<'Id>
     member _.Now = timeline.Now
 
     /// Takes the steps of the current process, or will take those of the first.
-    member val Driver = Unchecked.defaultof<MemberDriver<'Id>> with get, set
+    member val internal Driver = Unchecked.defaultof<MemberDriver<'Id>> with get, set
 
     member node.Rules = node.Driver.Rules
     member node.State = node.Driver.State
@@ -82,7 +82,7 @@ type Node<'Id when 'Id: equality> internal (number: int, timeline: Timeline<'Id>
     member val History: History<'Id> option = None with get, set
 
     /// How far the member is in joining.
-    member val Joining = Unchecked.defaultof<JoinProgress> with get, set
+    member val internal Joining = Unchecked.defaultof<JoinProgress> with get, set
 
     /// Whether another request to the seeds is scheduled.
     member val IsAsking = false with get, set

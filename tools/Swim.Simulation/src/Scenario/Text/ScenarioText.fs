@@ -56,15 +56,12 @@ module ScenarioText =
         // No separators stand for all blanks of Unicode.
         text.Split(Array.empty<char>, StringSplitOptions.RemoveEmptyEntries) |> List.ofArray
 
-    /// A spreadsheet ends a row with its empty cells, and quotes a cell that has a comma.
-    let private firstCell (row: string) : string =
-        match row.TrimEnd(',', ';') with
-        | cell when cell.Length > 1 && cell.StartsWith '"' && cell.EndsWith '"' -> cell[1 .. cell.Length - 2]
-        | cell -> cell
-
     let private linesOf (text: string) : Line list =
-        SavedText.lines text
-        |> Seq.mapi (fun index line -> { Number = index + 1; Words = words (firstCell line) })
+        if text.Contains '\000' then
+            fail 0 "the file contains NUL characters, like UTF-16 without a byte order mark; save it as UTF-8"
+
+        text.ReplaceLineEndings("\n").Split '\n'
+        |> Seq.mapi (fun index line -> { Number = index + 1; Words = words line })
         |> Seq.filter (fun line -> not line.Words.IsEmpty)
         |> List.ofSeq
 
