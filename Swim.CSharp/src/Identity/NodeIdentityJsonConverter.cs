@@ -8,8 +8,7 @@ namespace Swim;
 /// <see cref="NodeIdentity.TryParse"/>.
 /// </summary>
 /// <remarks>
-/// An identity has this format without the converter too, unless the options have a converter for IP
-/// addresses or endpoints.
+/// An identity has this format without the converter too.
 /// </remarks>
 public sealed class NodeIdentityJsonConverter : JsonConverter<NodeIdentity>
 {

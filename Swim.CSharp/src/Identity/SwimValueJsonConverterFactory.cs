@@ -12,7 +12,7 @@ namespace Swim;
 /// </summary>
 /// <remarks>
 /// Identities and addresses are strings. If the options have a converter for <see cref="IPEndPoint"/> or
-/// <see cref="IPAddress"/>, that converter writes the addresses, and an identity is an object. The class is
+/// <see cref="IPAddress"/>, that converter writes the addresses. The class is
 /// public because the generated code of a <see cref="JsonSerializerContext"/> creates it.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -31,7 +31,7 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
 
         if (typeToConvert == typeof(NodeIdentity))
         {
-            return new IdentityJson(Contract<IdentityFields>(options), isObject: ConvertsAddresses(options));
+            return new IdentityJson(Contract<IdentityFields>(options));
         }
 
         return typeToConvert == typeof(IPEndPoint)
@@ -41,10 +41,6 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
                 list => [.. list]
             );
     }
-
-    // Whether the program has its own converter for addresses. Its JSON must then stay as that converter has always written it.
-    private static bool ConvertsAddresses(JsonSerializerOptions options) =>
-        Converts<IPEndPoint>(options) || Converts<IPAddress>(options);
 
     private static bool Converts<T>(JsonSerializerOptions options) =>
         options.Converters.Any(one => one is not SwimValueJsonConverterFactory && one.CanConvert(typeof(T)));
@@ -111,5 +107,6 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
 }
 
 [JsonSerializable(typeof(IdentityFields))]
+[JsonSerializable(typeof(IPEndPoint))]
 [JsonSerializable(typeof(IPNetwork[]))]
 internal sealed partial class ValueJson : JsonSerializerContext;

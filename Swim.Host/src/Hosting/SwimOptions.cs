@@ -207,7 +207,7 @@ public sealed class SwimOptions
     /// A callback that changes the <see cref="SwimNodeOptions"/> after all other settings were applied. Use
     /// it for options that this class does not have. It can be set only in code.
     /// </summary>
-    [JsonConverter(typeof(SwimCallbackJsonConverter<Func<SwimNodeOptions, SwimNodeOptions>>))]
+    [JsonIgnore]
     public Func<SwimNodeOptions, SwimNodeOptions>? ConfigureNode { get; set; }
 
     /// <summary>

@@ -134,7 +134,7 @@ public sealed partial record SwimNodeOptions
     /// The handlers that answer cluster queries, by query name. Every node answers <c>ping</c> without a
     /// handler.
     /// </summary>
-    [JsonConverter(typeof(SwimCallbackJsonConverter<IReadOnlyDictionary<string, QueryHandler>>))]
+    [JsonIgnore]
     public IReadOnlyDictionary<string, QueryHandler> QueryHandlers { get; init; } =
         ReadOnlyDictionary<string, QueryHandler>.Empty;
 

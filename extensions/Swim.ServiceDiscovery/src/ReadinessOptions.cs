@@ -19,7 +19,7 @@ public sealed class ReadinessOptions
     /// if none has such a tag. With <c>_ => false</c>, the instance is always ready. The check of
     /// <c>AddHealthChecks().AddSwim()</c> never counts.
     /// </remarks>
-    [JsonConverter(typeof(SwimCallbackJsonConverter<Func<HealthCheckRegistration, bool>>))]
+    [JsonIgnore]
     public Func<HealthCheckRegistration, bool>? Predicate { get; set; }
 
     /// <summary>

@@ -4,7 +4,7 @@ using Swim.Foca;
 
 namespace Swim.Host.Tests.Node;
 
-/// <summary>Values are written and read with reflection and with generated code, and JSON that releases could write stays as it was.</summary>
+/// <summary>Values are written and read with reflection and with generated code, and stored JSON stays readable.</summary>
 public sealed partial class JsonTests : NodeTests
 {
     private static readonly NodeIdentity One = new(IPEndPoint.Parse("10.0.0.1:7946"), 5);
@@ -100,10 +100,7 @@ public sealed partial class JsonTests : NodeTests
         foreach (var (kind, serializer) in Serializers)
         {
             var json = JsonSerializer.Serialize(all, serializer);
-            Assert.All(
-                ["\"colour\"", "\"127.0.0.0/8\"", "{\"load\":null}"],
-                part => Assert.Contains(part, json)
-            );
+            Assert.All(["\"colour\"", "\"127.0.0.0/8\""], part => Assert.Contains(part, json));
             Assert.Contains("\"orders\"", JsonSerializer.Serialize(metadata, serializer));
         }
     }
@@ -117,28 +114,18 @@ public sealed partial class JsonTests : NodeTests
             JsonSerializer.Serialize(Hint)
         );
 
-    /// <summary>Release 0.1.0-alpha.0.1233 has written the expected texts.</summary>
     [Theory, InlineData(false), InlineData(true)]
-    public void The_converters_of_a_program_write_what_they_have_always_written(bool isGenerated)
+    public void The_converters_of_a_program_write_the_addresses_and_an_identity_stays_a_string(
+        bool isGenerated
+    )
     {
         var (endPoints, addresses) = (
             new Marked<IPEndPoint>(IPEndPoint.Parse),
             new Marked<IPAddress>(IPAddress.Parse)
         );
 
-        // The generator of .NET has its own order for the properties of an endpoint.
-        var address = isGenerated
-            ? "\"address\":\"!10.0.0.1\",\"addressFamily\":2"
-            : "\"addressFamily\":2,\"address\":\"!10.0.0.1\"";
-
-        Assert.Equal(
-            """{"generation":5,"isIPv4":true,"endPoint":"!10.0.0.1:7946","port":7946,"addressBits":281470849515521}""",
-            Write(One, endPoints)
-        );
-        Assert.Equal(
-            $$"""{"generation":5,"isIPv4":true,"endPoint":{{{address}},"port":7946},"port":7946,"addressBits":281470849515521}""",
-            Write(One, addresses)
-        );
+        Assert.Equal("\"10.0.0.1:7946#5\"", Write(One, endPoints));
+        Assert.Equal("\"10.0.0.1:7946#5\"", Write(One, addresses));
         Assert.Equal(
             """{"endPoint":"!10.0.0.1:7946","bump":7}""",
             Write(new FocaIdentity(One.EndPoint, 7), endPoints)
@@ -148,8 +135,9 @@ public sealed partial class JsonTests : NodeTests
             """
             "observer":"10.0.0.1:7946#5","member":"![fd00::2]:7946",
             """,
-            Write(Hint, endPoints, new NodeIdentityJsonConverter())
+            Write(Hint, endPoints)
         );
+        Assert.Equal("\"10.0.0.1:7946#5\"", Write(One, new NodeIdentityJsonConverter()));
         Assert.Equal("""{"host":"example.org","port":7946}""", Write(SeedAddress.Parse("example.org")));
         Assert.Equal(
             """{"name":null,"tags":{},"isDraining":false,"instanceId":"00000000-0000-0000-0000-000000000000","capabilities":[]}""",
@@ -179,26 +167,33 @@ public sealed partial class JsonTests : NodeTests
     public void A_wrong_identity_or_endpoint_is_an_error_of_JSON(Type type, string json) =>
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize(json, type));
 
-    [Fact]
-    public void An_identity_that_another_program_has_written_as_an_object_is_read()
+    [Theory]
+    [InlineData("\"!10.0.0.1:7946\"")]
+    [InlineData("""{"addressFamily":2,"address":"!10.0.0.1","port":7946}""")]
+    public void An_identity_that_was_stored_as_an_object_is_read(string endPoint)
     {
-        var options = new JsonSerializerOptions { Converters = { new Marked<IPEndPoint>(IPEndPoint.Parse) } };
+        var json =
+            $$"""{"generation":5,"isIPv4":true,"endPoint":{{endPoint}},"port":7946,"addressBits":281470849515521}""";
+        var strict = new JsonSerializerOptions(JsonSerializerDefaults.Web)
+        {
+            TypeInfoResolver = Generated.Default,
+            UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+            Converters = { new Marked<IPAddress>(IPAddress.Parse) },
+        };
 
-        Assert.Equal(One, JsonSerializer.Deserialize<NodeIdentity>(JsonSerializer.Serialize(One, options)));
+        Assert.Equal(One, JsonSerializer.Deserialize<NodeIdentity>(json, JsonSerializerOptions.Web));
+        Assert.Equal(One, JsonSerializer.Deserialize<NodeIdentity>(json, strict));
     }
 
-    [Fact]
-    public void Options_without_handlers_are_read_and_a_converter_for_callbacks_is_used()
+    [Theory, MemberData(nameof(Kinds))]
+    public void Callbacks_are_left_out_and_stored_ones_are_skipped(string kind)
     {
-        const string Json = """{"BindEndPoint":"127.0.0.1:1","QueryHandlers":{}}""";
-        var own = new Marked<Func<SwimNodeOptions, SwimNodeOptions>>(_ => same => same);
-        var options = new JsonSerializerOptions { Converters = { own } };
+        const string Json = """{"BindEndPoint":"!127.0.0.1:1","QueryHandlers":{"load":null}}""";
+        var json = kind == "own endpoints" ? Json : Json.Replace("!", "");
+        var options = new SwimOptions { ConfigureNode = same => same };
 
-        Assert.Empty(JsonSerializer.Deserialize<SwimNodeOptions>(Json)!.QueryHandlers);
-        Assert.Contains(
-            "\"ConfigureNode\":\"!",
-            JsonSerializer.Serialize(new SwimOptions { ConfigureNode = same => same }, options)
-        );
+        Assert.Empty(JsonSerializer.Deserialize<SwimNodeOptions>(json, Serializers[kind])!.QueryHandlers);
+        Assert.DoesNotContain("onfigureNode", JsonSerializer.Serialize(options, Serializers[kind]));
     }
 
     private static T Copy<T>(T value, string kind) =>

@@ -9,7 +9,7 @@ namespace Swim.Host;
 /// <remarks>
 /// The name is resolved each time the seeds are contacted, so members are found when their records appear.
 /// </remarks>
-public sealed class DnsSeedProvider : ISeedProvider
+internal sealed class DnsSeedProvider : ISeedProvider
 {
     private readonly SeedAddress _name;
 

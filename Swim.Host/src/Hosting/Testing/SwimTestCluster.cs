@@ -17,7 +17,7 @@ public sealed class SwimTestCluster
     /// The function that moves the test's fake clock forward, such as <c>Advance</c> of a <c>FakeTimeProvider</c>. Register that clock as the
     /// <see cref="TimeProvider"/> of each host. The default is null, for hosts that use the real time.
     /// </summary>
-    [JsonConverter(typeof(SwimCallbackJsonConverter<Action<TimeSpan>>))]
+    [JsonIgnore]
     public Action<TimeSpan>? AdvanceClock
     {
         get;

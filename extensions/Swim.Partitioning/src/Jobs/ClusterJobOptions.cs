@@ -171,7 +171,7 @@ public sealed class ClusterJobOptions
     /// cancelled because its lock was lost. Such a run is retried after <see cref="SettleTime"/>, and so is a
     /// run whose callback has thrown. For a leader, the lock is held for the whole leadership.
     /// </remarks>
-    [JsonConverter(typeof(SwimCallbackJsonConverter<Func<JobRun, CancellationToken, ValueTask<JobLock?>>>))]
+    [JsonIgnore]
     public Func<JobRun, CancellationToken, ValueTask<JobLock?>>? AcquireLock { get; set; }
 
     /// <summary>

@@ -19,7 +19,7 @@ public sealed class OwnerForwardingOptions
     public string? Address { get; set; }
 
     /// <summary>Changes the handler that connects to owners, for example to trust their certificates.</summary>
-    [JsonConverter(typeof(SwimCallbackJsonConverter<Action<SocketsHttpHandler>>))]
+    [JsonIgnore]
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
 
     /// <summary>
