@@ -42,7 +42,6 @@ public sealed class OutsideWorldTests
             "Swim.Web/Checks",
             "Swim.Web/DataProtection",
         ],
-        ["System.IO.FileSystemWatcher"] = ["Swim.Host/Sockets"],
         ["System.Diagnostics.ActivitySource"] = ["Swim.Host/Telemetry"],
         ["System.Diagnostics.Metrics.Meter"] =
         [

@@ -5,7 +5,7 @@ namespace Swim;
 
 /// <summary>
 /// R17.11: converts the age of an event between its form in memory and its form in a packet. In a packet, the age is an extra item that follows the event.
-/// The extra item has the form of an answer with version 0, which no event has, so a member of an earlier release ignores it.
+/// The extra item has the form of an answer with version 0, which no event has.
 /// </summary>
 internal static class AgeItems
 {

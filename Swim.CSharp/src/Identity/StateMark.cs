@@ -1,8 +1,8 @@
 namespace Swim;
 
 /// <summary>
-/// Says that a state has a lifetime, or was removed (R17.4). It stands in place of the owner: the one field that members of the first
-/// release pass on unchanged and need not understand, and that recordings do not blank.
+/// Says that a state has a lifetime, or was removed (R17.4). It stands in place of the owner: a field that the core
+/// passes on without reading it, and that recordings do not blank.
 /// </summary>
 /// <param name="Milliseconds">The lifetime.</param>
 /// <param name="Stage">So many 255ths of the lifetime are over, at least.</param>
@@ -27,7 +27,7 @@ internal readonly record struct StateMark(uint Milliseconds, byte Stage, ulong W
 
     /// <summary>
     /// The mark as an owner, with the first port at which its fingerprint begins with the stage. Of one version the higher fingerprint
-    /// stands (R17.2), so a later stage replaces an earlier one at members of any release, and never a value that was set later.
+    /// stands (R17.2), so a later stage replaces an earlier one at every member, and never a value that was set later.
     /// </summary>
     public NodeIdentity ToOwner(Func<NodeIdentity, ulong> fingerprint)
     {

@@ -20,7 +20,7 @@ internal sealed record RecordingOptions
     /// <summary>What its members speak, as <see cref="WireProtocol{TIdentity}.Name"/> has it: sizes of packets depend on that.</summary>
     public string Wire { get; init; } = "";
 
-    /// <summary>The version of the format. A copy of an earlier release's steps keeps theirs, because it decides which rules replay them.</summary>
+    /// <summary>The version of the format. A copy of a recording keeps that recording's version, because the version decides which rules replay the steps.</summary>
     public byte FormatVersion { get; init; } = RecordingFormat.Version;
 
     /// <summary>The version that writes it; by default that of this library, without its commit.</summary>

@@ -65,11 +65,11 @@ internal static class DurationText
     private static double? SecondsOf(string unit) =>
         unit.ToUpperInvariant() switch
         {
-            "MS" or "MILLISECONDS" => 0.001,
-            "S" or "SEC" or "SECS" or "SECOND" or "SECONDS" => 1,
-            "M" or "MIN" or "MINS" or "MINUTE" or "MINUTES" => 60,
-            "H" or "HOUR" or "HOURS" => 3600,
-            "D" or "DAY" or "DAYS" => 86_400,
+            "MS" => 0.001,
+            "S" => 1,
+            "M" => 60,
+            "H" => 3600,
+            "D" => 86_400,
             _ => null,
         };
 }

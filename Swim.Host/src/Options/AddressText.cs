@@ -11,16 +11,14 @@ internal static class AddressText
     public const int DefaultPort = 7946;
 
     /// <summary>
-    /// The entries of a list in one text, between commas, semicolons or blanks, or as an array of JSON. A comment may follow them, as
-    /// <c>swim keygen</c> prints one.
+    /// The entries of a list in one text, between commas, semicolons or blanks. A comment may follow them, as <c>swim keygen</c> prints one.
     /// </summary>
     public static string[] Entries(string text) =>
         [
-            .. (text.Trim() is ['[', .. var inner, ']'] && inner.Contains('"') ? inner : text)
-                .Split('\n')
+            .. text.Split('\n')
                 .Select(line => line.Trim().Split(" #")[0])
                 .SelectMany(line =>
-                    line.Split([',', ';', '"', '\'', ' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries)
+                    line.Split([',', ';', ' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries)
                 ),
         ];
 
@@ -39,20 +37,14 @@ internal static class AddressText
             : (text[..colon], Port(text[(colon + 1)..]));
     }
 
-    /// <summary>
-    /// An IP address. To .NET, 10.1 is 10.0.0.1 and 010.0.0.5 is 8.0.0.5; here they are none. Leading zeros that change no number, as in
-    /// 127.000.000.001, are allowed.
-    /// </summary>
+    /// <summary>An IP address. To .NET, 10.1 is 10.0.0.1 and 010.0.0.5 is 8.0.0.5; here they are none.</summary>
     public static IPAddress? Address(string host)
     {
         var bare = host is ['[', .. var inner, ']'] ? inner : host;
 
         return
             IPAddress.TryParse(bare, out var address)
-            && (
-                address.AddressFamily == AddressFamily.InterNetworkV6
-                || $"{address}" == WithoutLeadingZeros(bare)
-            )
+            && (address.AddressFamily == AddressFamily.InterNetworkV6 || $"{address}" == bare)
             ? address
             : null;
     }
@@ -68,8 +60,8 @@ internal static class AddressText
         var (host, port) = Port(text) is { } alone ? ("", alone) : Split(text, defaultPort);
         var address = host.ToUpperInvariant() switch
         {
-            "" or "*" or "+" or "0" => IPAddress.Any,
-            "LOCALHOST" or "127.1" or "127.0.1" => IPAddress.Loopback,
+            "" => IPAddress.Any,
+            "LOCALHOST" => IPAddress.Loopback,
             _ => Address(host),
         };
 
@@ -90,9 +82,6 @@ internal static class AddressText
             && !text.Contains('/')
             && Own(text, 0) is null
         );
-
-    private static string WithoutLeadingZeros(string address) =>
-        string.Join('.', address.Split('.').Select(number => number.TrimStart('0').PadLeft(1, '0')));
 
     private static int? Port(string text) =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : null;

@@ -57,13 +57,13 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
         for (var number = 1; number <= lines.Length; number++)
         {
             var line = lines[number - 1];
-            var text = TextFile.Bare(line.Split('#')[0]);
+            var text = line.Split('#')[0].TrimEnd();
 
             if (line.StartsWith(RetiredMark, StringComparison.Ordinal))
             {
                 Remember(line.Split(' ').Select(IdOf).Where(id => id != 0));
             }
-            else if (text.ToUpperInvariant() is not ("" or "KEY" or "KEYS"))
+            else if (text.Length > 0)
             {
                 keys.Add(Parse(text, number));
                 reinstated.AddRange(IsReinstated(line, keys[^1]) ? [keys[^1].Number] : []);
@@ -108,8 +108,9 @@ public sealed class FileKeyProvider : ISwimKeyProvider, IKeyHistory, IDisposable
 
     /// <summary>The mark stands alone, or behind the id: "do not reinstate" is none.</summary>
     private static bool IsReinstated(string line, SwimKey key) =>
-        TextFile
-            .Bare(line.Split('#')[^1].Replace(key.Id, "", StringComparison.Ordinal))
+        line.Split('#')[^1]
+            .Replace(key.Id, "", StringComparison.Ordinal)
+            .Trim()
             .Equals("reinstate", StringComparison.OrdinalIgnoreCase);
 
     private static uint IdOf(string word) =>

@@ -60,6 +60,18 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
         }
     }
 
+    private static SeedAddress ParseLine(string line) =>
+        line.Split([',', ';', '\t'], 2, StringSplitOptions.TrimEntries) switch
+        {
+            [var seed] => SeedAddress.Parse(seed),
+            [not "" and var text, not "" and var port]
+                when port.All(char.IsAsciiDigit) && AddressText.Split(text, 0) is (var host, 0) =>
+                SeedAddress.Parse($"{host}:{port}"),
+            _ => throw new FormatException(
+                "Write one seed in each line, as HOST:PORT or HOST,PORT, without headings or further columns. A comment begins with #."
+            ),
+        };
+
     private List<SeedAddress> Parse()
     {
         // Docker makes a folder where it is told to mount a file that is missing.
@@ -72,13 +84,15 @@ public sealed class FileSeedProvider : ISeedProvider, IDisposable
 
         var lines = TextFile.ReadLines(_path, "seeds", MaxBytes);
         var (seeds, faults) = (new List<SeedAddress>(), new List<string>());
-        var table = new SeedTable();
 
         for (var number = 1; number <= lines.Length && faults.Count < MaxSeeds; number++)
         {
             try
             {
-                seeds.AddRange(Array.ConvertAll(table.Entries(lines[number - 1]), SeedAddress.Parse));
+                if (lines[number - 1].Split('#')[0].TrimEnd() is not "" and var line)
+                {
+                    seeds.Add(ParseLine(line));
+                }
             }
             catch (FormatException exception)
             {

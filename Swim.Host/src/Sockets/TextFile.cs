@@ -5,16 +5,11 @@ namespace Swim.Host;
 /// <summary>The small files of a node.</summary>
 internal static class TextFile
 {
-    // What editors and spreadsheets leave around a value: blanks, quotes, empty cells, marks of encodings and of the end.
-    private const string Padding = " \t\u00A0\u200B\uFEFF\uFFFD\u001A\0\"'\u2018\u2019\u201C\u201D,;";
-
     public static bool IsFault(Exception exception) =>
         exception is IOException or UnauthorizedAccessException;
 
-    public static string Bare(string text) => text.AsSpan().Trim().Trim(Padding).ToString();
-
-    /// <summary>All lines, each <see cref="Bare"/>. One that is commented out as in an INI file is empty.</summary>
-    /// <exception cref="FormatException">The file is too long to be one of that kind.</exception>
+    /// <summary>All lines, without the blanks around them. The file is UTF-8, unless it begins with another byte order mark.</summary>
+    /// <exception cref="FormatException">The file is too long to be one of that kind, or is no text.</exception>
     public static string[] ReadLines(string path, string kind, int maxBytes)
     {
         using var file = new FileStream(
@@ -27,22 +22,21 @@ internal static class TextFile
             (file is { CanSeek: true, Length: > 0 } ? Math.Min(file.Length + 4096, maxBytes) : maxBytes) + 1
         ];
         var length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-        var unmarked = bytes switch
-        {
-            [0, not 0, ..] => Encoding.BigEndianUnicode,
-            [not 0, 0, ..] => Encoding.Unicode,
-            _ => Encoding.UTF8,
-        };
-        using var text = new StreamReader(new MemoryStream(bytes, 0, length), unmarked);
 
-        return length <= maxBytes
-            ? Array.ConvertAll(
-                text.ReadToEnd().ReplaceLineEndings("\n").Split('\n'),
-                line => line.TrimStart().StartsWith(';') ? "" : Bare(line)
-            )
-            : throw new FormatException(
+        if (length > maxBytes)
+        {
+            throw new FormatException(
                 $"A file of {kind} can have at most {maxBytes} bytes, but {path} has more."
             );
+        }
+
+        using var reader = new StreamReader(new MemoryStream(bytes, 0, length));
+        var text = reader.ReadToEnd();
+        return text.Contains('\0')
+            ? throw new FormatException(
+                $"{path} contains NUL characters, like UTF-16 without a byte order mark. Save the file of {kind} as UTF-8."
+            )
+            : text.ReplaceLineEndings("\n").Split('\n', StringSplitOptions.TrimEntries);
     }
 
     /// <summary>The file that a path leads to, through all links.</summary>

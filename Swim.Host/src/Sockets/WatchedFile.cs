@@ -1,18 +1,16 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Tells when the content of a file may have changed. It watches the whole folder, as files are often replaced by renaming or,
-/// in a mounted ConfigMap or secret, by a link; changes of other files are left out. It also polls: network drives tell of no
-/// change, and the system may have no watcher left.
+/// Tells when the content of a file may have changed. It polls, which also works on network drives, and for files that are replaced by
+/// renaming or, in a mounted ConfigMap or secret, by a link.
 /// </summary>
 internal sealed class WatchedFile : IDisposable
 {
-    private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly string _path;
     private readonly Action _changed;
-    private readonly FileSystemWatcher? _watcher;
     private readonly Timer _poll;
     private (string Target, DateTime WrittenAt, long Length) _stamp;
 
@@ -23,32 +21,12 @@ internal sealed class WatchedFile : IDisposable
         (_path, _changed) = (path, changed);
         _stamp = ReadStamp();
 
-        // The timer and the watcher's thread must not keep the execution context of the caller.
+        // The timer must not keep the execution context of the caller.
         using var flow = ExecutionContext.SuppressFlow();
         _poll = new Timer(_ => Look(), null, PollPeriod, PollPeriod);
-
-        try
-        {
-            _watcher = new FileSystemWatcher(Path.GetDirectoryName(_path)!);
-            _watcher.Created += OnChanged;
-            _watcher.Changed += OnChanged;
-            _watcher.Renamed += OnChanged;
-            _watcher.Deleted += OnChanged;
-            _watcher.EnableRaisingEvents = true;
-        }
-        catch (Exception exception) when (exception is ArgumentException || TextFile.IsFault(exception))
-        {
-            _watcher?.Dispose();
-        }
     }
 
-    public void Dispose()
-    {
-        _watcher?.Dispose();
-        _poll.Dispose();
-    }
-
-    private void OnChanged(object sender, FileSystemEventArgs change) => Look();
+    public void Dispose() => _poll.Dispose();
 
     /// <summary>Reports a change if the file differs from the last look. Tests call this instead of waiting for a poll.</summary>
     internal void Look()

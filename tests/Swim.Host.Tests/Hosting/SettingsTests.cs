@@ -12,7 +12,7 @@ public sealed class SettingsTests
     [InlineData("1.5", 1.5)]
     [InlineData("500ms", 0.5)]
     [InlineData("1m30s", 90)]
-    [InlineData(" 2 Minutes", 120)]
+    [InlineData(" 2 M", 120)]
     [InlineData("00:00:00.2", 0.2)]
     [InlineData("24:00:00", 86_400)]
     [InlineData("1.00:00:01", 86_401)]
@@ -22,7 +22,6 @@ public sealed class SettingsTests
     [Theory]
     [InlineData("Seeds=a:1,b")]
     [InlineData("seeds= a:1; b:7946 ,")]
-    [InlineData("SEEDS=[\"a:1\", \"b\"]")]
     [InlineData("Seeds:0=a:1 b")]
     public void One_text_is_a_list(string settings) =>
         Assert.Equal("a:1 b:7946", string.Join(' ', Read(settings).ToNodeOptions().Seeds));
@@ -41,15 +40,24 @@ public sealed class SettingsTests
     [InlineData("127.0.0.2", "127.0.0.2:7946")]
     [InlineData("LocalHost:7000", "127.0.0.1:7000")]
     [InlineData("7000", "0.0.0.0:7000")]
-    [InlineData("127.000.000.001:7000", "127.0.0.1:7000")]
-    [InlineData("127.1:7000", "127.0.0.1:7000")]
-    [InlineData("*:7000", "0.0.0.0:7000")]
     [InlineData("::1", "[::1]:7946")]
     public void An_address_may_lack_its_port(string text, string endPoint) =>
         Assert.Equal(
             endPoint,
             $"{Read($"Bind={text}|Advertise={(text == "::1" ? text : "127.0.0.1")}").ToNodeOptions().BindEndPoint}"
         );
+
+    [Theory]
+    [InlineData("Seeds=[\"a:1\", \"b\"]", "must be HOST:PORT")]
+    [InlineData("Seeds=\"a\"", "must be an IP address or a host name")]
+    [InlineData("Seeds=010.0.0.5", "without leading zeros")]
+    [InlineData("Bind=127.000.000.001:7000", "must be ADDRESS:PORT")]
+    [InlineData("Bind=127.1:7000", "must be ADDRESS:PORT")]
+    [InlineData("Bind=*:7000", "must be ADDRESS:PORT")]
+    public void Another_spelling_of_an_address_is_refused_with_what_to_write(
+        string settings,
+        string advice
+    ) => Assert.Contains(advice, Assert.ThrowsAny<Exception>(() => Read(settings).ToNodeOptions()).Message);
 
     [Fact]
     public void A_mistake_in_settings_that_are_read_again_throws_at_no_caller()

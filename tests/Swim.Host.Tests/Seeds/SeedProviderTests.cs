@@ -68,7 +68,7 @@ public sealed class SeedProviderTests : NodeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_node_joins_as_soon_as_the_watched_file_names_a_member(bool isReplaced)
+    public async Task A_node_joins_when_the_watched_file_names_a_member(bool isReplaced)
     {
         await File.WriteAllTextAsync(Folder["seeds"], "# none yet\n", Deadline.Token);
         using var seeds = new FileSeedProvider(Folder["seeds"]);

@@ -12,16 +12,14 @@ public sealed class FileTests : IDisposable
     [Theory]
     [InlineData("utf-8", "\uFEFF", "{0}\r\n")]
     [InlineData("utf-8", "\n", " {0}\t\u00A0\r\r")]
-    [InlineData("utf-8", "# ours\n;old:1\n", "\"{0}\";;\n;;\n")]
-    [InlineData("utf-16", "", "{0}\r\n")]
-    [InlineData("utf-16BE", "\uFEFF", "{0},\n")]
-    [InlineData("latin1", "# Z\u00FCrich\n", "{0}\u00A0\n\u001A")]
+    [InlineData("utf-8", "# ours", "\n{0}")]
+    [InlineData("utf-16", "\uFEFF", "{0}\r\n")]
+    [InlineData("utf-16BE", "\uFEFF", "{0}\n")]
+    [InlineData("latin1", "# Z\u00FCrich\n", "{0}\n")]
     public async Task Keys_seeds_and_members_are_read(string encoding, string head, string line)
     {
-        using var keys = new FileKeyProvider(Save("keys", "Key", _key.Reveal()));
-        using var seeds = new FileSeedProvider(
-            Save("seeds", "Name;Host;Port", "web;a;1", "b:2, c", "fd00::1\t3")
-        );
+        using var keys = new FileKeyProvider(Save("keys", _key.Reveal()));
+        using var seeds = new FileSeedProvider(Save("seeds", "a;1", "b, 2 # ours", "c", "fd00::1\t\t3"));
         var members = Save("members", "swim-members 1", "generation 7", "10.0.0.1:1", "end 1");
 
         Assert.Equal([_key], keys.GetKeys());
@@ -45,28 +43,38 @@ public sealed class FileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("host,rack,port\na,12,7000", "a:7000")]
-    [InlineData("Gossip port;IP;name\n7000;10.0.0.1;web", "10.0.0.1:7000")]
-    [InlineData("Host,GossipPort\na,7000", "a:7000")]
-    [InlineData("IP Address,ssh port,port\na,22,7000", "a:7000")]
-    [InlineData("host,port,kind\na,7000,host\nb,,vm", "a:7000 b:7946")]
-    [InlineData("name,port,ip\nweb,7000,10.0.0.1", "10.0.0.1:7000")]
-    [InlineData("host,zone\na,eu", "a:7946")]
-    public async Task The_titles_of_a_table_of_seeds_say_where_host_and_port_stand(string text, string seed)
+    [InlineData("host,port")]
+    [InlineData("Seeds,")]
+    [InlineData("web;a;7000")]
+    [InlineData("a,12,7000")]
+    [InlineData("a:1,7000")]
+    [InlineData("a:1,b:2")]
+    [InlineData(";a:1")]
+    public void A_line_that_is_not_one_seed_is_reported_with_what_to_write(string line)
     {
-        File.WriteAllText(_folder["seeds"], text);
+        File.WriteAllLines(_folder["seeds"], [line, "c:3"]);
         using var seeds = new FileSeedProvider(_folder["seeds"]);
-        Assert.Equal(seed, string.Join(' ', await seeds.GetSeedsAsync(Deadline.Token)));
+
+        var (read, fault) = seeds.Read();
+
+        Assert.Equal("c:3", string.Join(' ', read!));
+        Assert.Matches("^Line 1 .* Write one seed in each line", fault);
     }
 
     [Theory]
-    [InlineData("ip,weight\n10.0.0.1,2")]
-    [InlineData("host,http_port,swim_port\na,8080,7000")]
-    public void A_table_of_seeds_whose_port_is_in_doubt_is_refused_with_what_to_write(string text)
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    public void UTF_16_without_a_byte_order_mark_is_refused_with_what_to_write(string encoding)
     {
-        File.WriteAllText(_folder["seeds"], text);
-        using var seeds = new FileSeedProvider(_folder["seeds"]);
-        Assert.Matches("^Line 2 .* Name one column 'port'", seeds.Read().Fault);
+        File.WriteAllBytes(_folder["file"], Encoding.GetEncoding(encoding).GetBytes("a:1\n"));
+        using var seeds = new FileSeedProvider(_folder["file"]);
+        using var keys = new FileKeyProvider(_folder["file"]);
+
+        Assert.EndsWith("Save the file of seeds as UTF-8.", seeds.Read().Fault);
+        Assert.EndsWith(
+            "Save the file of keys as UTF-8.",
+            Assert.Throws<FormatException>(keys.GetKeys).Message
+        );
     }
 
     [Theory]

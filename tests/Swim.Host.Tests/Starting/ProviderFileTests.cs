@@ -74,15 +74,6 @@ public sealed class ProviderFileTests : IDisposable
     }
 
     [Fact]
-    public void Only_the_first_row_of_a_table_can_have_titles()
-    {
-        var table = new SeedTable();
-
-        Assert.Equal(["a:1"], table.Entries("a:1"));
-        Assert.Equal(["host", "db"], table.Entries("host,db"));
-    }
-
-    [Fact]
     public void A_file_may_have_exactly_its_longest_size()
     {
         File.WriteAllText(_folder["file"], "12345");

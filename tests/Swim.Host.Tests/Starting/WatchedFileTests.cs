@@ -11,10 +11,11 @@ public sealed class WatchedFileTests : IDisposable
     [Fact]
     public void Each_change_is_reported_once_however_often_the_file_is_looked_at()
     {
-        // The folder is missing at first, so no watcher of the system looks in between.
-        var path = _folder["later/file"];
+        var path = _folder["file"];
         using var watched = new WatchedFile(path, () => Interlocked.Increment(ref _changes));
-        Directory.CreateDirectory(_folder["later"]);
+
+        // Ends the polling, so that only this test looks.
+        watched.Dispose();
 
         for (var length = 1; length <= 3; length++)
         {

@@ -10,6 +10,9 @@ namespace Swim.Host;
 /// <param name="values">The values of the setting in all sources and spellings; at least one.</param>
 internal sealed class Setting(List<ConfiguredValue> values)
 {
+    // What a shell or a file of secrets can leave around a name: blanks, quotes and a byte order mark.
+    private static readonly char[] Wrapping = [.. " \"'\u2018\u2019\u201C\u201D\u200B\uFEFF"];
+
     private readonly List<ConfiguredValue> _latest = Latest(values);
 
     /// <summary>The name as the last source spells it.</summary>
@@ -36,9 +39,9 @@ internal sealed class Setting(List<ConfiguredValue> values)
 
     /// <summary>A name that members compare. It is not corrected, because members that have the uncorrected name would form another cluster.</summary>
     public string? Name() =>
-        Raw() is { } text && text != TextFile.Bare(text)
+        Raw() is { } text && text.Trim().Trim(Wrapping) is var bare && bare != text
             ? throw new FormatException(
-                $"{Path} has quotes, a blank or a line end around it. Write {TextFile.Bare(text)} alone."
+                $"{Path} has quotes, a blank or a line end around it. Write {bare} alone."
             )
             : Raw();
 
