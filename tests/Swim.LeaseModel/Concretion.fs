@@ -194,7 +194,6 @@ type internal Concretion(transition: Value) =
             "rejected", Facts.Rejected
             "removed", Facts.Removed
             "witnessed", Facts.HasWitness
-            "replaceable", Facts.Replaceable
             "strict", Facts.Strict
             "superseded", Facts.Superseded
             "suspected", Facts.Suspected

@@ -109,7 +109,6 @@ module private Inputs =
                 "removed", having Facts.Removed
                 "nameless", having Facts.LacksMetadata
                 "witnessed", having Facts.HasWitness
-                "replaceable", having Facts.Replaceable
                 "strict", having Facts.Strict
                 "superseded", having Facts.Superseded
                 "suspected", having Facts.Suspected

@@ -12,7 +12,6 @@ CONSTANTS
     Slow,        \* those whose clock misses every tenth tick
     Witnessed,   \* those that have a witness
     Strict,      \* those that have StrictGuarantees
-    Replaceable, \* those that are of no earlier release
     ClocksAgree, \* whether the time of day puts each claim's number above all earlier ones
     Lies         \* what members may wrongly believe: that another has "ended" or was "removed", or that they may go "alone"
 
@@ -38,7 +37,7 @@ Reaches(one, other) == one \in Running /\ other \in Running /\ (one \in cut <=> 
 NewView(m, others) ==
     [me |-> m, hasJoined |-> TRUE, isCallingRoll |-> FALSE, timeOfDay |-> 1, candidates |-> others, active |-> others, left |-> {}, ended |-> {},
      heard |-> {}, rejected |-> {}, removed |-> {}, strangers |-> {}, nameless |-> {}, superseded |-> {},
-     isStrict |-> m \in Strict, strict |-> Strict, replaceable |-> Replaceable, witnessed |-> Witnessed, openWitnessVote |-> 0, wonWitnessVotes |-> {},
+     isStrict |-> m \in Strict, strict |-> Strict, witnessed |-> Witnessed, openWitnessVote |-> 0, wonWitnessVotes |-> {},
      instances |-> others, oldest |-> IF 1 \in others THEN 1 ELSE m, suspected |-> {}, silentCandidates |-> {}, watched |-> {}, hasUnmetSeeds |-> FALSE,
      outOfReach |-> {}, isWitnessUndecided |-> FALSE, older |-> 1..(m - 1), heirs |-> {}, refuted |-> {}]
 
@@ -102,7 +101,7 @@ Poll(m, other) ==
 
 (* R22.2: unless it is strict, a member that may have been replaced discounts no voters.  LeaseElectorate shows how it knows. *)
 MayDiscount(s) ==
-    \/ s.me \in Strict \/ s.me \notin Replaceable \/ VotersOf(s) \cap Gone(s) = {}
+    \/ s.me \in Strict \/ VotersOf(s) \cap Gone(s) = {}
     \/ \A other \in Running : ~IsNewer(members[other].electorate.version, s.electorate.version)
 
 (* R24.3: a member with a witness sees the rows of the others that have one.  Members start in the order of their numbers. *)

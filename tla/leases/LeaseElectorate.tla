@@ -13,17 +13,16 @@ CONSTANTS
     Mortal,         \* the members that may leave or crash
     Unchosen,       \* the members that the filter no longer chooses; they vote, and may be chosen again
     Passive,        \* the members that never claim, which only makes a model smaller
-    Replaceable,    \* the members that are of no earlier release, and so may be replaced as soon as they are silent
-    Strict,         \* whether those have StrictGuarantees
-    RemovesSilent,  \* whether any other voter may be silent for so long that it is removed
+    Strict,         \* whether the members have StrictGuarantees
+    RemovesSilent,  \* whether a voter may be silent for the long wait, after which any quorum removes it
     OutlastsTimeout, \* whether a partition may last longer than MaxPartitionTime
-    Safeguards,     \* "told": R22.2 and R25.2 for outdated members; "patience" and "majority": whom R22.3 replaces, and when
+    Safeguards,     \* "told": R22.2 and R25.2 for outdated members; "majority": who may replace a voter (R22.3)
     FounderReaches  \* "all" members that run, "most" members, or "any"
 
 VARIABLES
     gone,
     known,          \* each member's electorate
-    told,           \* the departures that a replaceable member knows of together with the electorate of that time
+    told,           \* the departures that a member knows of together with the electorate of that time
     lease,
     hasRival,       \* whether a second member has won the lease
     claims,
@@ -56,7 +55,7 @@ Init ==
 
 Told(listeners, news) == [v \in Members |-> IF v \in listeners /\ IsNewer(news, known[v]) THEN news ELSE known[v]]
 
-Informed(informed, departures) == [v \in Members |-> IF v \in informed \cap Replaceable THEN told[v] \cup departures ELSE told[v]]
+Informed(informed, departures) == [v \in Members |-> IF v \in informed THEN told[v] \cup departures ELSE told[v]]
 
 Tell(from, to) ==
     /\ to \in Running
@@ -67,11 +66,11 @@ Tell(from, to) ==
     /\ UNCHANGED <<gone, hasRival, claims, changes>>
 
 (* R25.2: a strict member discounts only the voters of whose departure it was told. *)
-Discountable(poller) == IF Strict /\ poller \in Replaceable /\ "told" \in Safeguards THEN told[poller] ELSE gone
+Discountable(poller) == IF Strict /\ "told" \in Safeguards THEN told[poller] ELSE gone
 
-(* R22.2: any other needs half of the voters that may have replaced it. *)
+(* R22.2: any other needs half of the voters that may have replaced it, until the long wait is over. *)
 IsNotOutdated(poller, pollees) ==
-    (~Strict /\ poller \in Replaceable /\ "told" \in Safeguards) =>
+    (~Strict /\ ~RemovesSilent /\ "told" \in Safeguards) =>
         \A list \in {known[poller].new, known[poller].old} :
             2 * Cardinality((list.voters \ told[poller]) \cap pollees) >= Cardinality(list.voters \ told[poller])
 
@@ -118,21 +117,24 @@ TakeStep(newSide, oldSide) ==
 (* The silent voters that allow for a change of a list.  Unless they are strict, they expect it only of a majority, which includes *)
 (* the voters that have gone since they fell silent.                                                                               *)
 Outvoted(list) ==
-    {v \in Replaceable \ lease.grants :
+    {v \in Members \ lease.grants :
         Strict \/ "majority" \notin Safeguards \/ IsQuorum(Side(list.voters, 0), told[v], lease.grants \cup gone)}
+
+(* The voters of a list that a change does not wait for. *)
+Dispensable(list) == gone \cup IF RemovesSilent THEN Members \ lease.grants ELSE Outvoted(list)
 
 BeginChange(voters) ==
     /\ changes < Changes /\ lease.isGranted /\ ~IsJoint(held)
     /\ lease.holder \in voters /\ Side(voters, lease.holder) # held.new
     /\ (voters \ held.new.voters) \subseteq lease.grants
-    /\ (held.new.voters \ voters) \subseteq (gone \cup IF RemovesSilent \/ "patience" \notin Safeguards THEN Members \ lease.grants ELSE Outvoted(held.new))
+    /\ (held.new.voters \ voters) \subseteq Dispensable(held.new)
     /\ TakeStep(Side(voters, lease.holder), held.new)
     /\ changes' = changes + 1
 
 (* A voter that missed the change would be a quorum of the old electorate once the others are gone. *)
 EndChange ==
     /\ lease.isGranted /\ IsJoint(held)
-    /\ \A v \in (held.old.voters \cap (held.new.voters \cup Replaceable)) \ (gone \cup Outvoted(held.old)) : known[v] = held
+    /\ \A v \in held.old.voters \ Dispensable(held.old) : known[v] = held
     /\ TakeStep(held.new, NoSide)
     /\ UNCHANGED changes
 

@@ -64,7 +64,6 @@ IsOutvoted(s, e, list, makers, absentee) ==
         grace == IF isDown /\ absentee \notin Granters(s.tenure.grants) THEN 0 ELSE 8 * Second
         goneBefore == Named({mark \in s.left \cup s.ended : mark.age + grace >= Silence(s, absentee)})
     IN  /\ isDown \/ Silence(s, absentee) >= grace
-        /\ absentee \in e.replaceable
         /\ absentee \in e.strict \/ IsQuorumWith(s.wonWitnessVotes, [list EXCEPT !.tiebreaker = 0], goneBefore, makers \cup Gone(s))
 
 Outvoted(s, e, roll, changers) == {one \in roll.voters : IsOutvoted(s, e, roll, changers, one)}
@@ -98,7 +97,7 @@ WantedSide(s, e) ==
         withSilent == SideWithout(s, e, WrittenOff(s, e))
         withoutOutvoted == SideWithout(s, e, WrittenOff(s, e) \cup outvoted)
     IN  IF s.tenure.isYielding \/ withSilent.voters # present.voters THEN withoutOutvoted
-        ELSE IF ~(NeedsWitnessVote(s) /\ present.voters \subseteq Answering(s) \cup e.replaceable) THEN withSilent
+        ELSE IF ~NeedsWitnessVote(s) THEN withSilent
         ELSE IF HolderHasQuorum(s, Answering(s)) /\ outvoted # {} THEN withoutOutvoted
         ELSE present
 

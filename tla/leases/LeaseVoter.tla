@@ -10,7 +10,7 @@ CONSTANTS
     LeaseTime,
     PromiseTime,
     SettleTime,
-    SilentTime, \* after which a holder removes a silent voter of an earlier release
+    SilentTime, \* after which a holder removes a silent voter that it cannot outvote
     MaxAge      \* ages stop there, which is above all other times
 
 Greater(one, other) == IF one > other THEN one ELSE other

@@ -9,20 +9,18 @@
 (* AloneAfter and LeaveTimeout outlast a stall, but a probe period does    *)
 (* not.                                                                    *)
 (*                                                                         *)
-(* A member without TCP gets a content only in pieces, which a member of   *)
-(* an earlier release does not send.  It gives the value up if that        *)
-(* release did not wait for it either.                                     *)
+(* A member without TCP gets a content only in pieces.                     *)
 (*                                                                         *)
 (* Member 1 begins alone, with one large value.                            *)
 EXTENDS SwimValues
 
 CONSTANTS
-    Node,       \* the members, from 1 on
-    Earlier,    \* those of an earlier release, which hand nothing over
-    Blocked,    \* those whose dials get no answer
-    Returning,  \* those that may rejoin after their leave
-    Writes,     \* how many further writes there may be
-    Stalls      \* how often a member may stall
+    Node,           \* the members, from 1 on
+    SkipsHandover,  \* those that end without a handover, so that only the rules of joining keep their values
+    Blocked,        \* those whose dials get no answer
+    Returning,      \* those that may rejoin after their leave
+    Writes,         \* how many further writes there may be
+    Stalls          \* how often a member may stall
 
 VARIABLES
     members,  \* the state of each member
@@ -89,7 +87,7 @@ Acknowledges(n, value) ==
     /\ UNCHANGED <<stalled, stalls>>
 
 Write(n, key, isLarge) ==
-    /\ now <= Writes /\ n \in In({"ready", "left"}) \ Earlier
+    /\ now <= Writes /\ n \in In({"ready", "left"}) \ SkipsHandover
     /\ Acknowledges(n, Written(members[n].store, n, key, isLarge, now + 1))
 
 (* R17.2: a packet with these values arrives. *)
@@ -103,7 +101,7 @@ Gossip(sender, n, key) ==
     /\ Becomes(n, Heard(members[n], sender, {members[sender].store.table[key]}))
 
 (* MissingItems.AskForPieces *)
-CanFetch(n, sender) == n \notin Blocked \/ sender \notin Staying \/ (sender \notin Earlier /\ On("pieces"))
+CanFetch(n, sender) == n \notin Blocked \/ sender \notin Staying \/ On("pieces")
 
 (* A member that has left answers no request, so the sync that made it counts no longer. *)
 Fetch(n, sender, key) ==
@@ -143,16 +141,11 @@ IsLast(n) ==
     LET waits == On("silent") /\ ~(members[n].wasReady /\ On("ownState"))
     IN  (IF waits THEN Running ELSE Awake(Staying) \cup In({"left"})) = {n}
 
-(* StateFetch.WaitsInVain: the senders answer, and cannot send what is missing. *)
-WaitsInVain(n) ==
-    /\ members[n].hasSynced
-    /\ \A request \in members[n].requests : request.from \notin stalled /\ ~CanFetch(n, request.from)
-
 (* Without the rule, a probe period without an item ends the wait. *)
 IsQuiet(n) == \E request \in members[n].requests : request.from \in stalled
 
 MayBeReady(n) ==
-    \/ HasFetched(members[n]) \/ IsLast(n) \/ (WaitsInVain(n) /\ On("inVain"))
+    \/ HasFetched(members[n]) \/ IsLast(n)
     \/ ~On("fetch") \/ (IsQuiet(n) /\ ~On("patience"))
 
 BecomeReady(n) ==
@@ -162,11 +155,11 @@ BecomeReady(n) ==
 -----------------------------------------------------------------------------
 (* R17.8: leaving.  LeaveHandover *)
 
-(* Some member always stays.  An orchestrator stops a member of an earlier *)
-(* release only when another is ready.                                     *)
+(* Some member always stays.  A member that skips the handover is stopped  *)
+(* only when another is ready.                                             *)
 Leave(n) ==
     /\ n \in Staying
-    /\ (IF n \in Earlier THEN In({"ready"}) ELSE Staying) \ {n} # {}
+    /\ (IF n \in SkipsHandover THEN In({"ready"}) ELSE Staying) \ {n} # {}
     /\ Becomes(n, [members[n] EXCEPT !.phase = "left", !.leaves = (IF On("departures") THEN @ ELSE {}) \cup {n},
                                      !.requests = {}, !.hasSynced = FALSE, !.settled = {},
                                      !.wasReady = @ \/ n \in In({"ready"}) \cap Returning])
@@ -177,13 +170,13 @@ Unconfirmed(n) ==
 
 (* SuccessorSearch *)
 MayHandOver(n, successor) ==
-    /\ n \in In({"left"}) \ Earlier
+    /\ n \in In({"left"}) \ SkipsHandover
     /\ successor \in (IF On("successor") THEN Staying ELSE Running) \ {n}
 
 (* Each request may find another successor.  A member that has left takes nothing. *)
 HandOverValue(n, successor, key) ==
     LET value == members[n].store.table[key]
-    IN  /\ MayHandOver(n, successor) /\ successor \notin Earlier /\ value \in Unconfirmed(n)
+    IN  /\ MayHandOver(n, successor) /\ value \in Unconfirmed(n)
         /\ members' = [members EXCEPT ![n].confirmed = {old \in @ : old.key # key} \cup {value},
                                       ![successor].store = IF successor \in Staying THEN Kept(@, {value}) ELSE @]
         /\ UNCHANGED <<now, latest, stalled, stalls>>
@@ -204,7 +197,7 @@ SeemsLast(n) == ~On("silent") /\ Awake(Staying) = {}
 
 End(n) ==
     /\ n \in In({"left"})
-    /\ \/ n \in Earlier \/ SeemsLast(n)
+    /\ \/ n \in SkipsHandover \/ SeemsLast(n)
        \/ members[n].isHeard /\ (Unconfirmed(n) = {} \/ ~On("transfer") \/ IsOutOfTime(n))
     /\ Becomes(n, Ended)
 
@@ -213,7 +206,7 @@ End(n) ==
 TakeNews(n, source, key) ==
     LET me == members[n]
         value == members[source].store.table[key]
-    IN  /\ n \in In({"left"}) \ Earlier /\ source \in Staying \ Earlier /\ Lacks(me.store, value)
+    IN  /\ n \in In({"left"}) \ SkipsHandover /\ source \in Staying /\ Lacks(me.store, value)
         /\ Becomes(n, [me EXCEPT !.store = Kept(@, {value}),
                                  !.confirmed = IF Unconfirmed(n) = {} THEN {old \in @ : old.key # key} \cup {value} ELSE @])
 
@@ -252,6 +245,11 @@ AcknowledgedWritesSurvive ==
 ReadyMembersHaveTheState ==
     \A n \in In({"ready"}) : \A value \in members[n].settled : ~Lacks(members[n].store, value)
 
+(* The senders answer, and cannot send what is missing. *)
+WaitsInVain(n) ==
+    /\ members[n].hasSynced
+    /\ \A request \in members[n].requests : request.from \notin stalled /\ ~CanFetch(n, request.from)
+
 (* A joining member waits neither for contents that cannot come, nor for a *)
 (* silent member if it has a state of its own.                             *)
 NoWaitIsInVain ==
@@ -260,5 +258,5 @@ NoWaitIsInVain ==
 
 (* Some running member knows of each leave, and its gossip tells the others. *)
 StopsAreKnown ==
-    Earlier = {} => \A gone \in In({"ended"}) : \E n \in Running : gone \in members[n].leaves
+    SkipsHandover = {} => \A gone \in In({"ended"}) : \E n \in Running : gone \in members[n].leaves
 =============================================================================

@@ -8,7 +8,6 @@ EXTENDS Naturals
 
 CONSTANTS
     Node,
-    Old,        \* members of the first release: they only keep and tell
     MaxVersion,
     Fix         \* the parts of the rules that hold: "version", "confirm", "wait"
 
@@ -91,7 +90,7 @@ Next ==
     \/ Return
     \/ Forget
     \/ \E a \in Node : Set(a) \/ (\E b \in Node : Tell(a, b))
-    \/ \E c \in Node \ Old : Remove(c) \/ Expire(c) \/ Ask(c) \/ Confirm(c) \/ Drop(c)
+    \/ \E c \in Node : Remove(c) \/ Expire(c) \/ Ask(c) \/ Confirm(c) \/ Drop(c)
 
 Spec == Init /\ [][Next]_vars
 
@@ -103,7 +102,4 @@ RemovedKeysStayRemoved == \A k \in Node : IsValue(has[k]) => has[k] > forgotten
 LaterValuesStay ==
     (clock \notin ended) =>
         ((\E i \in Node : has[i] = 2 * clock) /\ (\A j \in Node : has[j] <= 2 * clock))
-
-(* A member of the first release would tell the others again, without end. *)
-OldMembersKeepAll == (Old # {}) => (forgotten = 0)
 =============================================================================

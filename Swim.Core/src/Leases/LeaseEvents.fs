@@ -16,8 +16,6 @@ type internal Facts =
     | HasWitness = 128
     /// R24.3: the process has recently renewed its row at the witness.
     | RenewsRow = 256
-    /// R22.3: the process allows for having been replaced as a voter, which members of earlier releases do not.
-    | Replaceable = 512
     /// R25: the process has `StrictGuarantees`.
     | Strict = 1024
     /// A later process has the same address. The earlier process has ended, unless its address was reused while it was cut off.

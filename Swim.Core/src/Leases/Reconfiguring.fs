@@ -22,7 +22,7 @@ let private isWrittenOff (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) (voter:
 
 /// Whether the members for which `supports` holds may change a list without a silent voter.
 ///
-/// The voter must be Down or have missed eight renewals, and must allow for such a change. A voter that is not strict expects the change only from a majority,
+/// The voter must be Down or have missed eight renewals. A voter that is not strict expects the change only from a majority,
 /// or from a half that has won a witness vote (R22.2). That voter counts the members that have gone since it fell silent as part of the majority, and so does
 /// the holder.
 let private isOutvoted
@@ -45,7 +45,6 @@ let private isOutvoted
     let outvotes (other: 'Id) : bool = supports other || isGone step other
 
     (isDown || step.Now.HasReached outOfTouchAt)
-    && step.Is(Facts.Replaceable, voter)
     && (step.Is(Facts.Strict, voter)
         || Electorate.hasQuorum step.State.WonWitnessVotes outvotes counts { list with Tiebreaker = None })
 
@@ -130,11 +129,9 @@ let private wantedVoters (step: LeaseContext<'Id>) (tenure: Tenure<'Id>) : Lease
     let withoutOutvoted () : LeaseVoters<'Id> =
         votersWith step tenure (fun voter -> stays voter && not (isOutvoted voter))
 
-    let isReplaceable (voter: 'Id) : bool = isAnswering voter || step.Is(Facts.Replaceable, voter)
-
     if tenure.IsYielding || not (Electorate.haveSameMembers withSilent present) then
         withoutOutvoted ()
-    elif not (needsWitnessVote step tenure && Array.forall isReplaceable present.Members) then
+    elif not (needsWitnessVote step tenure) then
         withSilent
     elif hasQuorum step.State isAnswering && Array.exists isOutvoted present.Members then
         withoutOutvoted ()

@@ -190,14 +190,13 @@ internal sealed class LeaseMembers
             | If(state.Fate == Fate.Rejected, Facts.Rejected)
             | If(MemberWitness.IsUsedBy(metadata), Facts.HasWitness)
             | If(_witness.Rows.GetValueOrDefault(process) is { IsRenewed: true }, Facts.RenewsRow)
-            | If(metadata.Offer.IsReplaceableVoter, Facts.Replaceable)
             | If(metadata.Offer.IsStrict, Facts.Strict)
             | If(IsSuspected(process), Facts.Suspected)
             | If(process.Generation < Snapshot.Identity.Generation, Facts.Older)
             | If(_view.Silences.ContainsKey(process), Facts.Watched)
             | If(_rivals.MayBeHeir(process), Facts.MayBeHeir)
             | If(_ends.IsRefuted(process), Facts.Refuted)
-            | (_earlierFacts.GetValueOrDefault(process) & (Facts.Replaceable | Facts.Strict));
+            | (_earlierFacts.GetValueOrDefault(process) & Facts.Strict);
 
         static Facts If(bool holds, Facts fact) => holds ? fact : Facts.None;
     }
