@@ -35,8 +35,11 @@ await using (var bob = SwimNode.Start(Options(alice.LocalEndPoint), new Messages
     Console.WriteLine($"alice hears {await messages.First.WaitAsync(deadline.Token)}");
 
     await using (var ownership = ClusterOwnership.Start(alice))
+    await using (ClusterOwnership.Start(bob))
     {
-        await ownership.WatchAsync(deadline.Token).FirstAsync(deadline.Token);
+        await ownership
+            .WatchAsync(deadline.Token)
+            .FirstAsync(change => change.After.Members.Count == 2, deadline.Token);
         Console.WriteLine(
             $"each of {ownership.Current.Members.Count} owns keys, and one owns this: {ownership.OwnerOf("key") is not null}"
         );

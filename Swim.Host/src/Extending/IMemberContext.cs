@@ -104,20 +104,16 @@ internal interface IMemberContext
     /// <summary>Gives a hint, or withdraws it if the text is null. It does nothing before the start.</summary>
     void SetHint(SwimHintKind kind, string subject, string? text);
 
-    /// <summary>Sets a state, whose key may be reserved. The check of the present value and the write are atomic at this member.</summary>
-    /// <param name="mayReplace">Says whether the present value may be replaced; null if any may.</param>
-    Task SetStateAsync(
-        string key,
-        ReadOnlyMemory<byte> value,
-        Func<ReadOnlyMemory<byte>, bool>? mayReplace = null
-    );
+    /// <summary>Sets a state, whose key may be reserved.</summary>
+    Task SetStateAsync(string key, ReadOnlyMemory<byte> value);
+
+    /// <summary>Removes a state. The check of the present value and the removal are atomic at this member.</summary>
+    /// <param name="mayRemove">Says whether the present value may be removed.</param>
+    Task RemoveStateAsync(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove);
 
     /// <summary>Replaces the editor of a service's tags, and publishes the edited tags.</summary>
     Task EditTagsAsync(TagEditor editor);
 
-    /// <summary>Asks all members, also later ones, to publish their <see cref="MemberTraits"/>. Those of the first release do not.</summary>
-    void RequestTraits();
-
-    /// <summary>Tells all members that this one computes the owners of keys, by <see cref="MemberTraits.HasOwnership"/>.</summary>
-    void PublishOwnership();
+    /// <summary>Counts an ownership that begins or ends. <see cref="MemberTraits.HasOwnership"/> tells all members whether this one has any.</summary>
+    void CountOwnership(bool hasBegun);
 }

@@ -35,7 +35,7 @@ internal interface ITopic
     void RequestConfirmation(TimeSpan olderThan);
 
     /// <summary>
-    /// R20.1: advertises a capability and aliases, which are further names by which older members call this topic. A later call replaces what an earlier call
+    /// R20.1: advertises a capability and aliases, which are further names in the offer that receive nothing. A later call replaces what an earlier call
     /// has added. The aliases get only the room in the member's offer that all other names and the tags leave, in the given order.
     /// </summary>
     /// <exception cref="SwimMessageException">It is the first call, and the offer has no room for the capability.</exception>
@@ -76,9 +76,6 @@ internal interface ITopicReader : ITopic, IDisposable
 /// <param name="To">The receiver, unless the message is a publish.</param>
 internal readonly record struct TopicMessage(RecordKind Kind, MessageTarget To, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>The alias under which an older member receives the message; null for the topic's name.</summary>
-    public string? Name { get; init; }
-
     /// <summary>The timeout of the message; null for the timeout of the messaging options.</summary>
     public TimeSpan? Timeout { get; init; }
 }

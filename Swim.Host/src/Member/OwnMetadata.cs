@@ -20,8 +20,8 @@ internal sealed class OwnMetadata(HostedMember member)
     private MemberOffer? _saidOffer;
     private volatile OfferRefusal? _offerRefusal;
 
-    // Whether it has ever published more than its traits.
-    private bool _hasSaidMore;
+    // How many ownerships run at this member.
+    private int _ownerships;
 
     // Whether streams pass; null until one has brought a packet or has failed.
     private bool? _doStreamsPass;
@@ -37,10 +37,13 @@ internal sealed class OwnMetadata(HostedMember member)
     /// <summary>Null while the others can know the whole offer of this member. Any thread may read it.</summary>
     public OfferRefusal? OfferRefusal => _offerRefusal;
 
-    /// <summary>Says all, if there is anything to say.</summary>
+    // The packets of foca carry no metadata.
+    private bool CanPublish => member.Options.HasMessages;
+
+    /// <summary>Publishes the metadata, also without a name or tags, so that the others can tell such a member from one whose metadata is late.</summary>
     public void Begin()
     {
-        if (HasMoreThanTraits(_tags, _keys))
+        if (CanPublish)
         {
             Say(_tags, _keys);
         }
@@ -111,28 +114,23 @@ internal sealed class OwnMetadata(HostedMember member)
 
     public void SayTraits()
     {
-        if (Traits != _saidTraits && !member.IsDefunct)
+        if (Traits != _saidTraits && !member.IsDefunct && CanPublish)
         {
             Say(_tags, _keys);
         }
     }
 
-    /// <inheritdoc cref="MemberTraits.RequestingTraits"/>
-    public void RequestTraits()
+    /// <summary>Counts an ownership that begins or ends, and tells all members whether this one has any.</summary>
+    public void CountOwnership(bool hasBegun)
     {
-        Traits = Traits.RequestingTraits();
-        SayTraits();
-    }
+        _ownerships += hasBegun ? 1 : -1;
+        Traits = Traits with { HasOwnership = _ownerships > 0 };
 
-    /// <summary>Tells all members that this one computes the owners of keys.</summary>
-    public void PublishOwnership()
-    {
-        Traits = Traits with { HasOwnership = true };
-        SayTraits();
+        if (!member.Life.Now.IsFinishing)
+        {
+            SayTraits();
+        }
     }
-
-    private bool HasMoreThanTraits(Dictionary<string, string> tags, KeyClaim keys) =>
-        member.Options.Name is not null || tags.Count + keys.Accepted.Count + PublicKey.Length > 0;
 
     /// <summary>
     /// R20.1: if a longer offer does not fit beside the tags, the earlier offer stays. Tags that would displace that offer are refused.
@@ -162,7 +160,6 @@ internal sealed class OwnMetadata(HostedMember member)
         // It is set first, because the readers of the event that follows look at it.
         _offerRefusal = member.IsDefunct ? _offerRefusal : refusal;
         member.Instance.SetMetadata(said, member.Runtime);
-        _hasSaidMore = SaysMore(tags, keys);
         _tags = tags;
         _keys = keys;
         _saidTraits = Traits;
@@ -187,10 +184,6 @@ internal sealed class OwnMetadata(HostedMember member)
         }
     }
 
-    /// <summary>Without an instance id, a member that only answers a request for traits still counts as one that says nothing of itself.</summary>
-    private bool SaysMore(Dictionary<string, string> tags, KeyClaim keys) =>
-        _hasSaidMore || _wantedOffer is not null || HasMoreThanTraits(tags, keys);
-
     private ReadOnlyMemory<byte> Encode(
         Dictionary<string, string> tags,
         KeyClaim keys,
@@ -202,7 +195,7 @@ internal sealed class OwnMetadata(HostedMember member)
             offer is null
                 ? tags
                 : new Dictionary<string, string>(tags) { [MemberOffer.TagKey] = offer.ToTag() },
-            SaysMore(tags, keys) ? _instanceId : Guid.Empty,
+            _instanceId,
             keys,
             PublicKey.Span,
             field,

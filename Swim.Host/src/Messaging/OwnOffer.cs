@@ -69,7 +69,6 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
         )
         {
             SupportsDatagrams = true,
-            IsReplaceableVoter = true,
         };
         state.Effects.Declare(_offer.WithAliases(_aliasesByTopic.Values.SelectMany(shown => shown.Aliases)));
 
@@ -80,9 +79,4 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
             messenger.Transmissions.RouteWaiting();
         }
     }
-
-    public Inbox? InboxOfAlias(string name) =>
-        _aliasesByTopic.FirstOrDefault(shown => shown.Value.Aliases.Contains(name)).Key is { } topic
-            ? messenger.Subscriptions.Inboxes.GetValueOrDefault(topic)
-            : null;
 }

@@ -262,17 +262,16 @@ internal sealed class MemberContext : IMemberContext
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         _member?.SetHint(kind, subject, text);
 
-    public Task SetStateAsync(
-        string key,
-        ReadOnlyMemory<byte> value,
-        Func<ReadOnlyMemory<byte>, bool>? mayReplace = null
-    ) => Request(member => member.SetStateAsync(key, value, mayReplace));
+    public Task SetStateAsync(string key, ReadOnlyMemory<byte> value) =>
+        Request(member => member.SetStateAsync(key, value));
+
+    public Task RemoveStateAsync(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove) =>
+        Request(member => member.RemoveStateAsync(key, mayRemove));
 
     public Task EditTagsAsync(TagEditor editor) => Request(_ => TagEditing!(editor));
 
-    public void RequestTraits() => _member?.EditMetadata(metadata => metadata.RequestTraits());
-
-    public void PublishOwnership() => _member?.EditMetadata(metadata => metadata.PublishOwnership());
+    public void CountOwnership(bool hasBegun) =>
+        _member?.EditMetadata(metadata => metadata.CountOwnership(hasBegun));
 
     private Task Request(Func<OwnMember, Task> request) =>
         _member is { } member && !_isStopped

@@ -51,33 +51,29 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow());
 
-    public Task SetStateAsync(
-        string key,
-        ReadOnlyMemory<byte> value,
-        Func<ReadOnlyMemory<byte>, bool>? mayReplace
-    )
-    {
-        var written = new TaskCompletionSource();
-        post(() => Member.Life.WhenWritable(() => Run(Write, written)));
-        return written.Task;
+    public Task SetStateAsync(string key, ReadOnlyMemory<byte> value) =>
+        WriteAsync(() => Member.Writes.UpdateState(key, value));
 
-        void Write()
+    public Task RemoveStateAsync(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove) =>
+        WriteAsync(() =>
         {
-            if (
-                mayReplace is null
-                || !Member.Snapshot.TryGetState(key, out var present)
-                || mayReplace(present)
-            )
+            if (Member.Snapshot.TryGetState(key, out var present) && mayRemove(present))
             {
-                Member.Writes.UpdateState(key, value);
+                parts.Lifetimes.Remove(key);
             }
-        }
-    }
+        });
 
     public virtual void SendSegment(NodeIdentity to, ChannelSegment segment) =>
         post(() => Member.SendSegment(to, segment));
 
     public void EditMetadata(Action<OwnMetadata> edit) => post(() => edit(Member.Metadata));
+
+    private Task WriteAsync(Action write)
+    {
+        var written = new TaskCompletionSource();
+        post(() => Member.Life.WhenWritable(() => Run(write, written)));
+        return written.Task;
+    }
 
     private void Run(Action request, TaskCompletionSource ended)
     {

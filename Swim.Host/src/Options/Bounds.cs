@@ -94,7 +94,7 @@ internal static class Bounds
             $"must have at most {MaxLength} bytes, and not {content.Length}"
         );
 
-    /// <summary>Checks what a member says of itself, which must leave room for so many bytes about its keys.</summary>
+    /// <summary>Checks what a member says of itself, which must leave room for its traits and for so many bytes about its keys.</summary>
     public static void RequireMetadata(
         string? name,
         IReadOnlyDictionary<string, string> tags,
@@ -116,7 +116,7 @@ internal static class Bounds
 
         // The version, the instance id and the count of the tags; then each text after its length.
         var length = 19 + SizeOf(name ?? "") + tags.Sum(tag => SizeOf(tag.Key) + SizeOf(tag.Value));
-        var most = MaxLength - keyBytes;
+        var most = MaxLength - keyBytes - MemberTraits.MaxSize;
 
         if (length > most)
         {

@@ -36,9 +36,6 @@ internal sealed record MemberOffer(
     /// <summary>R20.14: whether the member accepts message connections over datagrams.</summary>
     public bool SupportsDatagrams { get; init; }
 
-    /// <summary>R22.3: whether the holder of a lease may replace the member as a voter without the long wait.</summary>
-    public bool IsReplaceableVoter { get; init; }
-
     /// <summary>R25.5: whether the member has <see cref="SwimNodeOptions.StrictGuarantees"/>.</summary>
     public bool IsStrict { get; init; }
 
@@ -90,7 +87,7 @@ internal sealed record MemberOffer(
             .. Publications.Select(name => $"pub={Escape(name)}"),
             .. Subscriptions.Select(one => $"sub={Escape(one.Key)}={one.Value}"),
             .. SupportsDatagrams ? [DatagramsWord] : Array.Empty<string>(),
-            .. IsReplaceableVoter ? [ReplaceableWord] : Array.Empty<string>(),
+            ReplaceableWord,
             .. IsStrict ? [StrictWord] : Array.Empty<string>(),
         ];
         return string.Join(' ', words.Order(StringComparer.Ordinal).Prepend(Version));
@@ -137,7 +134,6 @@ internal sealed record MemberOffer(
             : new MemberOffer(capabilities.AsReadOnly(), subscriptions, publications)
             {
                 SupportsDatagrams = words.Contains(DatagramsWord),
-                IsReplaceableVoter = words.Contains(ReplaceableWord),
                 IsStrict = words.Contains(StrictWord),
             };
     }

@@ -2,18 +2,14 @@ using System.Buffers.Binary;
 
 namespace Swim.Host;
 
-/// <summary>
-/// The end of the metadata of a member. The first release has none, and passes over it, as it is shorter than a claim of keys.
-/// </summary>
+/// <summary>The end of the metadata of a member. It is shorter than a claim of keys, so a reader can tell whether such a claim precedes it.</summary>
 /// <param name="LosesKeys">Whether the member cannot save keys for its next start.</param>
-/// <param name="RankedAs">The generation by which its age counts if its clock is behind that of older members; otherwise 0 or 1.</param>
-/// <param name="ReportsNamesakes">Whether the member sets <paramref name="HasNamesake"/>. Those of the second release do not.</param>
+/// <param name="RankedAs">The generation by which its age counts if its clock is behind that of older members; otherwise below every generation.</param>
 /// <param name="HasNamesake">Whether the member sees a younger active member with its own name.</param>
-/// <param name="HasOwnership">Whether the member computes the owners of keys. Those of the second release do not tell.</param>
+/// <param name="HasOwnership">Whether the member has an ownership, and so handles the keys that it owns.</param>
 internal sealed record MemberTraits(
     bool LosesKeys = false,
     ulong RankedAs = 0,
-    bool ReportsNamesakes = true,
     bool HasNamesake = false,
     bool HasOwnership = false
 )
@@ -25,18 +21,12 @@ internal sealed record MemberTraits(
     private const int HasNamesakeBit = 4;
     private const int HasOwnershipBit = 8;
 
-    /// <summary>
-    /// These traits, with a request that all members publish theirs. Since the second release, a member does that when it sees any rank.
-    /// The rank 1 is below every generation, so it changes nothing else.
-    /// </summary>
-    public MemberTraits RequestingTraits() => this with { RankedAs = Math.Max(RankedAs, 1) };
-
     public void Write(ContentWriter writer)
     {
         Span<byte> bytes = stackalloc byte[MaxSize];
         bytes[0] = (byte)(
             (LosesKeys ? LosesKeysBit : 0)
-            | (ReportsNamesakes ? ReportsNamesakesBit : 0)
+            | ReportsNamesakesBit
             | (HasNamesake ? HasNamesakeBit : 0)
             | (HasOwnership ? HasOwnershipBit : 0)
         );
@@ -55,7 +45,6 @@ internal sealed record MemberTraits(
         return new(
             LosesKeys: (bits & LosesKeysBit) != 0,
             RankedAs: reader.ReadNumber<ulong>(),
-            ReportsNamesakes: (bits & ReportsNamesakesBit) != 0,
             HasNamesake: (bits & HasNamesakeBit) != 0,
             HasOwnership: (bits & HasOwnershipBit) != 0
         );

@@ -6,7 +6,7 @@ namespace Swim.Host;
 
 /// <summary>
 /// The bytes of <see cref="MemberMetadata"/>: the version, the instance id, the name, the tags, which keys the member
-/// has, the one that it signs with, and its traits. Later versions of the library may append more, which earlier ones ignore.
+/// has, the one that it signs with, and its traits. A reader ignores further bytes.
 /// </summary>
 internal static class MetadataFormat
 {
@@ -43,12 +43,7 @@ internal static class MetadataFormat
         }
 
         writer.Write(publicKey);
-
-        if (writer.Length + MemberTraits.MaxSize <= SharedItem.MaxLength)
-        {
-            traits?.Write(writer);
-        }
-
+        (traits ?? new()).Write(writer);
         return writer.Written;
     }
 

@@ -18,6 +18,8 @@ public sealed class RollingUpdateTests
         await cluster.RestartAsync(2, New);
 
         await Task.WhenAll(cluster.RotateAsync(1), TalkAsync(cluster, "mixed"));
+        await cluster.CompareOwnersAsync("Rendezvous");
+        await cluster.CompareOwnersAsync("BoundedRing");
 
         for (var number = 3; number <= Members; number++)
         {

@@ -42,7 +42,6 @@ public sealed class FeatureFuzzTests
         var (cluster, job, all) = StartJob(randomSeed);
         var machine = all[randomSeed % all.Length];
         var faulty = new FaultyMember(cluster, machine);
-        faulty.AddCall(job.Identity.LeaseName, ValidInputs.JsonLeaseRequest(all[0].Identity));
         faulty.AddCall(MemberJobs.CallName, ValidInputs.RunRequest);
         faulty.AddCall(LeaseKeeper.TopicName, ExchangeCodec.ListRequest.ToArray());
 

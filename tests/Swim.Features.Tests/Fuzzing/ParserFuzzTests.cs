@@ -31,8 +31,6 @@ public sealed class ParserFuzzTests
             bytes => ExchangeCodec.ReadReply(bytes) is { } read ? ExchangeCodec.Write(read) : null
         ),
         ["lease list"] = ([ValidInputs.LeaseList], bytes => ExchangeCodec.ReadList(bytes)),
-        ["lease request"] = ([ValidInputs.JsonLeaseRequest(ValidInputs.Member)], ReadLeaseRequest),
-        ["lease reply"] = ([ValidInputs.JsonLeaseReply], ReadLeaseReply),
         ["history"] = (
             [ValidInputs.History],
             bytes =>
@@ -182,16 +180,6 @@ public sealed class ParserFuzzTests
         work();
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
-
-    private static byte[]? ReadLeaseRequest(byte[] bytes) =>
-        LeaseJson.Read(bytes, LeaseJson.Default.LeaseRequest) is { } read && read.News.IsInBounds()
-            ? ExchangeCodec.Write(new Exchange(1, [], [(default, read.ToStep())]))
-            : null;
-
-    private static byte[]? ReadLeaseReply(byte[] bytes) =>
-        LeaseJson.Read(bytes, LeaseJson.Default.LeaseReply) is { } read && read.News.IsInBounds()
-            ? ExchangeCodec.Write(new ExchangeReply(true, [], [read.ToStep()]))
-            : null;
 
     private static object? ReadSchedule(byte[] bytes)
     {

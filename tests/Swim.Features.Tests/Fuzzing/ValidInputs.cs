@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using Microsoft.AspNetCore.SignalR;
 using Swim.Caching;
+using Swim.Core.Leases;
 using Swim.Web.Presence;
 using Swim.Web.SignalR;
 
@@ -33,15 +34,12 @@ internal static class ValidInputs
     );
 
     public static byte[] Exchange =>
-        ExchangeCodec.Write(new Exchange(3, [Lease], [(Lease, RequestOf(Member).ToStep())]));
+        ExchangeCodec.Write(new Exchange(3, [Lease], [(Lease, RequestOf(Member))]));
 
     public static byte[] ExchangeReply =>
-        ExchangeCodec.Write(new ExchangeReply(true, [Lease], [Reply.ToStep(), null]));
+        ExchangeCodec.Write(new ExchangeReply(true, [Lease], [Reply, null]));
 
     public static byte[] LeaseList => ExchangeCodec.WriteList([Lease, new(1, 2)]);
-
-    public static byte[] JsonLeaseReply =>
-        JsonSerializer.SerializeToUtf8Bytes(Reply, LeaseJson.Default.LeaseReply);
 
     public static byte[] History =>
         JsonSerializer.SerializeToUtf8Bytes(
@@ -145,21 +143,17 @@ internal static class ValidInputs
             .Encode(new(Member, 1, true, [new(Member, 3, MemberStatus.Suspect, null)], true, [Member]))
             .ToArray();
 
-    private static LeaseReply Reply => new(true, 7, TimeSpan.FromSeconds(1), true, NewsOf(Member));
-
-    /// <summary>The request of a member without an exchange.</summary>
-    public static byte[] JsonLeaseRequest(NodeIdentity member) =>
-        JsonSerializer.SerializeToUtf8Bytes(RequestOf(member), LeaseJson.Default.LeaseRequest);
+    private static Reply<NodeIdentity> Reply => new(true, 7, TimeSpan.TicksPerSecond, true, NewsOf(Member));
 
     /// <summary>The bytes as UTF-16, without the repairs of a decoder.</summary>
     public static string TextOf(byte[] bytes) => new(MemoryMarshal.Cast<byte, char>(bytes));
 
-    private static LeaseRequest RequestOf(NodeIdentity member) =>
-        new(LeaseRequestKind.Claim, 7, TimeSpan.FromSeconds(20), NewsOf(member), member, 6);
+    private static Request<NodeIdentity> RequestOf(NodeIdentity member) =>
+        new(RequestKind.Claim, 7, 20 * TimeSpan.TicksPerSecond, NewsOf(member), member, 6);
 
-    private static LeaseNews NewsOf(NodeIdentity member)
+    private static News<NodeIdentity> NewsOf(NodeIdentity member)
     {
-        var voters = new VotersJson([member], member);
+        var voters = new LeaseVoters<NodeIdentity>([member], member, 5L);
         var progress = new JobProgress(
             7,
             1,
@@ -167,6 +161,12 @@ internal static class ValidInputs
             new(member, Midnight, Midnight, 1, false, true),
             1
         );
-        return new(new ElectorateJson(7, 1, voters, voters), [Member], [Member], progress, IsStopping: false);
+        return new(
+            new LeaseElectorate<NodeIdentity>(7, 1, voters, voters),
+            [Member],
+            [Member],
+            new(progress),
+            isStopping: false
+        );
     }
 }

@@ -22,12 +22,12 @@ public sealed class OwnerLifetimeTests : NodeTests
 
         Cluster.Start(node);
         await joined;
-        Assert.Equal(2, ownership.Current.Members.Count);
+        Assert.True(ownership.IsMine("key"));
     }
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public async Task A_newcomer_owns_nothing_by_tags_while_those_of_another_member_may_still_arrive()
+    public async Task A_newcomer_owns_nothing_while_the_tags_of_another_member_may_still_arrive()
     {
         // The seed answers no sync and the clock stands still, so the wait for the first sync does not end.
         var seed = Cluster.Start(
@@ -48,10 +48,10 @@ public sealed class OwnerLifetimeTests : NodeTests
         await node.PublishAsync("later", "", Deadline.Token);
         var joined = node.WaitWhileJoiningAsync(Deadline.Token);
         Assert.False(joined.IsCompleted);
-        Assert.Equal((0, 2), (byTags.Current.Members.Count, ofAll.Current.Members.Count));
+        Assert.Equal((0, 0), (byTags.Current.Members.Count, ofAll.Current.Members.Count));
 
         await Deadline.UntilAsync(HasJoinedAfterAMoment, () => "the wait for the tags ends");
-        Assert.True(byTags.IsMine("key"));
+        Assert.True(byTags.IsMine("key") && ofAll.IsMine("key"));
 
         bool HasJoinedAfterAMoment()
         {

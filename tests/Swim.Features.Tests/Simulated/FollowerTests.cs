@@ -9,12 +9,12 @@ public sealed class FollowerTests
     private static readonly (string, string) Shop = ("service.shop", "http://10.0.1.1:80");
 
     [Fact]
-    public void Members_own_keys_by_their_weights_and_none_that_left_or_has_said_nothing()
+    public void Members_own_keys_by_their_weights_and_none_that_left()
     {
-        var all = _cluster.Form(5);
+        var all = _cluster.Form(4);
         string[] weights = ["100", "0", "101", "2"];
         var choice = new MemberChoice(MemberFilter.All, "weight");
-        Array.ForEach(all[..4], one => one.Tag(("weight", weights[one.Number - 1])));
+        Array.ForEach(all, one => one.Tag(("weight", weights[one.Number - 1])));
         _cluster.Run(2);
         all[3].Leave();
         _cluster.Run(2);
@@ -122,9 +122,7 @@ public sealed class FollowerTests
         {
             var snapshot = all[0].Member.Snapshot;
             var chosen = new MemberChoice(MemberFilter.All).From(snapshot);
-            return by == PlacementKey.Name
-                ? new NameTracker(default, null).Apply(chosen, snapshot, default)
-                : chosen;
+            return by == PlacementKey.Name ? NamePlacement.Apply(chosen, snapshot) : chosen;
         }
 
         ushort[] Owners() =>

@@ -10,10 +10,10 @@ public sealed class WatchTests : NodeTests
         await using var events = await node.FollowAsync();
 
         var other = Cluster.Start(TestCluster.Frozen, node);
-        var (up, active) = (await events.NextEventAsync(), await events.NextAsync());
+        var (up, active) = ((await NextAsync()).Event!.Value, await NextAsync());
         await other.SeesAsync(node);
         await other.DisposeAsync();
-        var (down, idle) = (await events.NextEventAsync(), await events.NextAsync());
+        var (down, idle) = ((await NextAsync()).Event!.Value, await NextAsync());
 
         Assert.Equal((SwimEventKind.MemberUp, other.Identity), (up.Kind, up.Identity));
         Assert.Equal((SwimEventKind.Active, node.Identity), (active.Event?.Kind, active.Event?.Identity));
@@ -21,6 +21,12 @@ public sealed class WatchTests : NodeTests
         Assert.Equal((SwimEventKind.Idle, node.Identity), (idle.Event?.Kind, idle.Event?.Identity));
         Assert.Single(active.Snapshot.Members);
         Assert.Empty(idle.Snapshot.Members);
+
+        // The metadata of a member arrives at any time after the member.
+        async Task<WatchedEvent> NextAsync() =>
+            await events.NextAsync() is var next && next.Event?.Kind == SwimEventKind.MetadataChanged
+                ? await NextAsync()
+                : next;
     }
 
     [Fact]

@@ -13,7 +13,6 @@ public sealed class CauseTests
     [InlineData("0 ProbeFailed, 0 Suspected", SwimCause.Suspected)]
     [InlineData("0 Expired, 0.5 Joined elsewhere", SwimCause.Crashed)]
     [InlineData("0 Left, 0.5 Expired elsewhere", SwimCause.Left)]
-    [InlineData("0 ProbeFailed, 5 Expired, 5 SpokeWhileDown", SwimCause.Crashed)]
     [InlineData("0 Expired, 5 SpokeWhileDown", SwimCause.Partition)]
     [InlineData("0 ProbedThroughHelpers, 90 Suspected, 92 Refuted", SwimCause.LostLink)]
     [InlineData("0 ProbedThroughHelpers, 91 Suspected, 92 Refuted", SwimCause.SlowAnswers)]

@@ -155,7 +155,8 @@ public sealed class HandoverRequestBytesTests
         var reply = Await(_replies, HandoverKind.News);
         var news = _replies.All[_replies.All.IndexOf(reply) - 1];
 
-        GoldenBytes.AssertEqual($"05 00 {request.Number}", request.Content);
+        GoldenBytes.AssertEqual($"05 00 {request.Number}", request.Content[..6]);
+        Assert.Equal(6 + (256 * 4), request.Content.Length);
         Assert.Equal([LeaveOf(_asker.Identity)], request.Records);
         GoldenBytes.AssertEqual("02 00 00000000", news.Content);
         Assert.Equal(_peer.Identity, news.Records[0].Identity);

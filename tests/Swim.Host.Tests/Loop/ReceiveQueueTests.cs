@@ -44,7 +44,7 @@ public sealed class ReceiveQueueTests : NodeTests
         var clock = new SteppedClock();
         var node = Cluster.Start(TestCluster.Hasty with { TimeProvider = clock }, gate);
         await Peer.AnnounceAsync(node);
-        await clock.AlarmSetAsync();
+        await clock.ProbeAlarmSetAsync(node);
         Peer.Broadcast(node, [1]);
         await gate.Entered.Within("the loop is held up");
 
@@ -73,7 +73,7 @@ public sealed class ReceiveQueueTests : NodeTests
         var clock = new SteppedClock();
         var node = Cluster.Start(TestCluster.Hasty with { TimeProvider = clock }, gate);
         await Peer.AnnounceAsync(node);
-        await clock.AlarmSetAsync();
+        await clock.ProbeAlarmSetAsync(node);
 
         while (node.Snapshot.RecordOf(Peer.Identity).Status == MemberStatus.Alive)
         {

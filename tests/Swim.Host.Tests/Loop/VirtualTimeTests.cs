@@ -109,13 +109,15 @@ public sealed class VirtualTimeTests : NodeTests
     private static MemberStatus? StatusOf(SwimNode node, RawPeer peer) =>
         node.Snapshot.RecordOf(peer.Identity).Status;
 
-    private static async Task<string> SentAsync(RawPeer peer) => string.Join(' ', await peer.ReceivedAsync());
+    /// <summary>The packets that a peer has received, without the gossip of the node's metadata.</summary>
+    private static async Task<string> SentAsync(RawPeer peer) =>
+        string.Join(' ', (await peer.ReceivedAsync()).Where(kind => $"{kind}" != "Items"));
 
     private async Task<SwimNode> StartAsync(SwimConfig config)
     {
         var node = Cluster.Start(TestCluster.Options with { Config = config, TimeProvider = _clock });
         await Peer.AnnounceAsync(node);
-        await _clock.AlarmSetAsync();
+        await _clock.ProbeAlarmSetAsync(node);
         return node;
     }
 }

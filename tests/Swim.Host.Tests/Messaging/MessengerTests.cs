@@ -345,7 +345,7 @@ public sealed class MessengerTests : NodeTests
             () => "the offer arrives"
         );
 
-        Assert.Same(MemberMetadata.None, nodes[0].GetMetadata(nodes[1].Identity));
+        Assert.Same(MemberOffer.None, nodes[0].GetMetadata(nodes[1].Identity).Offer);
     }
 
     /// <summary>

@@ -49,7 +49,7 @@ public sealed class ManyMembersTests : IAsyncDisposable
     {
         var nodes = Start(200, Options);
         await UntilCompleteAsync(nodes, TimeSpan.FromSeconds(10) * Slower);
-        var text = new string('x', SharedItem.MaxLength - 26);
+        var text = new string('x', SharedItem.MaxLength - MemberTraits.MaxSize - 26);
         var changed = Stopwatch.StartNew();
 
         await nodes[7].UpdateTagsAsync(Metadata.Tags(("k", text)), Deadline.Token);

@@ -69,7 +69,8 @@ public sealed class ContentFormatTests
     public void The_longest_tags_leave_room_for_a_public_key()
     {
         // The metadata takes 26 bytes beside the value of this tag.
-        const int Room = SharedItem.MaxLength - KeyClaim.MaxSize - ISignatures.SignatureSize - 26;
+        const int Room =
+            SharedItem.MaxLength - KeyClaim.MaxSize - ISignatures.SignatureSize - MemberTraits.MaxSize - 26;
         var publicKey = new byte[ISignatures.SignatureSize];
 
         Assert.NotEmpty(Encode(Metadata.Tags(("k", new string('x', Room))), publicKey));

@@ -12,7 +12,7 @@ public sealed class MetadataTests : NodeTests
         var first = Said();
         Assert.All(
             [silent, web],
-            at => Assert.Same(MemberMetadata.None, at.Member.Snapshot.GetMetadata(silent.Identity))
+            at => Assert.NotEqual(Guid.Empty, at.Member.Snapshot.GetMetadata(silent.Identity).InstanceId)
         );
         web.Leave();
         cluster.After(1, () => web.Do(web.Member.Rejoin));
@@ -53,7 +53,7 @@ public sealed class MetadataTests : NodeTests
         var nodes = await Cluster.FormAsync(3);
 
         // The rest is the version, the instance id, and the lengths of the texts.
-        var long64 = new string('x', SharedItem.MaxLength - 26);
+        var long64 = new string('x', SharedItem.MaxLength - MemberTraits.MaxSize - 26);
         await nodes[1].UpdateTagsAsync(Metadata.Tags(("k", long64)), Deadline.Token);
 
         foreach (var node in nodes)
@@ -69,7 +69,7 @@ public sealed class MetadataTests : NodeTests
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", long64 + "x")), Deadline.Token)
         );
         Assert.Contains(
-            "tags must take at most 65536 bytes with the name and the subscriptions, and not 65537",
+            "tags must take at most 65527 bytes with the name and the subscriptions, and not 65528",
             refused.Message
         );
     }
@@ -82,7 +82,7 @@ public sealed class MetadataTests : NodeTests
         await using var cluster = new TestCluster();
         var options = TestCluster.Options with { Keys = [SwimKey.Create()], TimeProvider = clock };
         var nodes = await cluster.FormAsync(2, options);
-        var longest = new string('x', SharedItem.MaxLength - 26 - KeyClaim.MaxSize);
+        var longest = new string('x', SharedItem.MaxLength - MemberTraits.MaxSize - 26 - KeyClaim.MaxSize);
         var refused = await Assert.ThrowsAsync<ArgumentException>(() =>
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest + "x")), Deadline.Token)
         );
@@ -136,7 +136,8 @@ public sealed class MetadataTests : NodeTests
         Assert.Equal("name", MetadataFormat.Decode(valid).Name);
         Assert.Same(MetadataFormat.Decode(valid), MetadataFormat.Decode(valid));
 
-        for (var length = 0; length < valid.Length; length++)
+        // The last byte has the traits, without which the rest is still read.
+        for (var length = 0; length < valid.Length - 1; length++)
         {
             Assert.Same(MemberMetadata.None, MetadataFormat.Decode(valid[..length]));
         }

@@ -16,7 +16,10 @@ public sealed class IdentityTests
         one.Start();
         _cluster.Run(20);
         Assert.Equal(hasDocker, one.Hint(SwimHintKind.NoAddress) is null);
-        Assert.Empty(_cluster.Machines[0].Process.Events);
+        Assert.All(
+            _cluster.Machines[0].Process.Events,
+            told => Assert.Equal(_cluster.Machines[0].Identity, told.Identity)
+        );
 
         (one.Addresses, one.HasRoute) = ([Docker, new(one.EndPoint.Address, "eth0")], true);
         _cluster.Within(4, () => one.EndPoint.Equals(one.Identity.EndPoint));

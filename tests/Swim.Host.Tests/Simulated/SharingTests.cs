@@ -230,6 +230,7 @@ public sealed class SharingTests
     public void Tags_are_said_when_they_change_and_only_then()
     {
         var one = _cluster.Start();
+        one.Process.Events.Clear();
         one.Tag(("a", "1"), ("b", "2"));
         one.Tag(("b", "2"), ("a", "1"));
         one.Tag(("a", "1"));

@@ -21,10 +21,18 @@ public sealed class SurpriseTests
     [Fact]
     public void The_longest_tags_that_the_options_accept_fill_the_metadata_to_its_last_byte()
     {
-        var options = With(SharedItem.MaxLength - 29);
+        var options = With(SharedItem.MaxLength - MemberTraits.MaxSize - 29);
         options.Validate();
-        Assert.Throws<ArgumentException>(With(SharedItem.MaxLength - 28).Validate);
-        var said = MetadataFormat.Encode("né", options.Tags, Guid.Empty, KeyClaim.None, [], "tags");
+        Assert.Throws<ArgumentException>(With(SharedItem.MaxLength - MemberTraits.MaxSize - 28).Validate);
+        var said = MetadataFormat.Encode(
+            "né",
+            options.Tags,
+            Guid.Empty,
+            KeyClaim.None,
+            [],
+            "tags",
+            new(RankedAs: 2)
+        );
         Assert.Equal(SharedItem.MaxLength, said.Length);
         Assert.Equal(options.Tags, MetadataFormat.Decode(said).Tags);
 

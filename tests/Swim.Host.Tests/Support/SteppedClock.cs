@@ -43,6 +43,12 @@ internal sealed class SteppedClock : FakeTimeProvider
             .AsTask()
             .Within("the loop sets its alarm");
 
+    /// <summary>Waits until the loop has set its alarm for the first probe. A node that is still alone may set a later alarm before that.</summary>
+    public async Task ProbeAlarmSetAsync(SwimNode node)
+    {
+        while (!(await AlarmSetAsync() < 1.5 * node.Options.Config.ProbePeriod)) { }
+    }
+
     /// <summary>Jumps to the next alarm, and waits until all that was due is done; when the next will ring.</summary>
     public async Task<TimeSpan?> StepAsync()
     {

@@ -8,8 +8,12 @@ public sealed class ChangeTests
     public async Task The_first_change_has_all_members_and_each_further_one_what_changed()
     {
         await using var other = TestService.StartNode();
+        await using var ofOther = ClusterOwnership.Start(other);
         await using var cluster = TestService.StartNode(other);
-        await cluster.WaitUntilActiveAsync(Deadline.Token);
+        await Deadline.UntilAsync(
+            () => cluster.GetMetadata(other.Identity).Traits is { HasOwnership: true },
+            () => "the other's ownership is known"
+        );
         await using var ownership = ClusterOwnership.Start(cluster);
         await using var changes = ownership.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
 
@@ -21,6 +25,7 @@ public sealed class ChangeTests
         Assert.False(first.Before.IsMine("any"));
 
         await using var third = TestService.StartNode(cluster);
+        await using var ofThird = ClusterOwnership.Start(third);
         var joined = await changes.NextAsync();
         Assert.Equal((1, 2), (joined.Before.Epoch, joined.After.Epoch));
         Assert.Equal([third.Identity], joined.Joined);
@@ -42,8 +47,10 @@ public sealed class ChangeTests
         await changes.NextAsync();
 
         await using var other = TestService.StartNode(cluster);
+        await using var ofOther = ClusterOwnership.Start(other);
         await ownership.UntilAsync("two members", map => map.Members.Count == 2);
         await using var third = TestService.StartNode(cluster);
+        await using var ofThird = ClusterOwnership.Start(third);
         await ownership.UntilAsync("three members", map => map.Members.Count == 3);
 
         var both = await changes.NextAsync();
@@ -94,8 +101,12 @@ public sealed class ChangeTests
     public async Task A_member_that_left_owns_nothing_and_the_sequence_ends_with_the_member()
     {
         await using var other = TestService.StartNode();
+        await using var ofOther = ClusterOwnership.Start(other);
         await using var cluster = TestService.StartNode(other);
-        await cluster.WaitUntilActiveAsync(Deadline.Token);
+        await Deadline.UntilAsync(
+            () => cluster.GetMetadata(other.Identity).Traits is { HasOwnership: true },
+            () => "the other's ownership is known"
+        );
         await using var ownership = ClusterOwnership.Start(cluster);
         await ownership.UntilAsync("two members", map => map.Members.Count == 2);
         Assert.Contains(Enumerable.Range(0, 100), key => ownership.IsMine((ulong)key));

@@ -27,25 +27,13 @@ public sealed class MixedGuaranteesTests
         Assert.Contains(strict.Log.Of("Swim.Host.SwimNode", 84), one => one.Message.StartsWith("mixed-"));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_member_without_streams_is_reported_only_if_it_is_strict(bool isStrict)
-    {
-        await using var host = await StartAsync(null, isStrict, streams: false);
-        await using var other = await TestHost.StartMemberAsync(host.Cluster);
-        await Acquaintance.WaitAsync([host.Cluster, other.Cluster]);
-
-        Assert.Equal(isStrict, FindingOf(host)?.Contains("Turn Streams on") == true);
-    }
-
-    private static Task<TestHost> StartAsync(TestHost? seed, bool isStrict, bool streams = true)
+    private static Task<TestHost> StartAsync(TestHost? seed, bool isStrict)
     {
         var host = new TestHost();
         host.Builder.Services.AddSwim(options =>
             {
                 TestHost.Quicken(options, seed?.Cluster);
-                (options.StrictGuarantees, options.Streams) = (isStrict, streams);
+                options.StrictGuarantees = isStrict;
             })
             .AddClusterJob<Idle>();
         return host.StartedAsync();

@@ -8,25 +8,51 @@ namespace Swim.Partitioning.Tests.Hosting;
 [Trait("Tier", "Slow")]
 public sealed class SharedClusterTests
 {
-    [Fact]
-    public async Task A_member_without_ownership_that_owns_keys_is_a_hint_until_it_goes()
+    [Theory]
+    [InlineData("")]
+    [InlineData("instance-of=shop")]
+    public async Task A_member_owns_keys_only_while_it_has_an_ownership(string tags)
     {
-        using var first = await TestService.StartAsync(AddOwnership);
-        using var second = await TestService.StartAsync(AddOwnership, "", first);
-        using var other = await TestService.StartAsync(
+        using var first = await TestService.StartAsync(builder =>
+        {
+            builder.Configuration["Swim:InstanceOf"] = tags == "" ? null : "shop";
+            AddOwnership(builder);
+        });
+        using var other = await TestService.StartAsync(builder => builder.Services.AddSwim(), tags, first);
+        await Acquaintance.WaitAsync([first.Cluster, other.Cluster]);
+
+        await using (ClusterOwnership.Start(other.Cluster))
+        {
+            await first.Ownership().UntilAsync("both own keys", map => map.Members.Count == 2);
+        }
+
+        await first.Ownership().UntilAsync("the other owns none", map => map.Members.Count == 1);
+        Assert.Single(first.Cluster.Members);
+        Assert.Equal("", HintOf(first));
+    }
+
+    [Fact]
+    public async Task A_filter_gives_keys_to_the_members_that_it_names()
+    {
+        using var gateway = await TestService.StartAsync(builder =>
+            builder
+                .Services.AddSwim()
+                .AddOwnership(options =>
+                    options.Filter = new() { Tags = new Dictionary<string, string> { ["role"] = "store" } }
+                )
+        );
+        using var store = await TestService.StartAsync(
             builder => builder.Services.AddSwim(),
-            "role=mail",
-            first
-        );
-        var expected = $"handle them: {other.Cluster.LocalEndPoint} has no ownership. Set Swim:InstanceOf";
-
-        await Deadline.UntilAsync(
-            () => HintOf(first).Contains(expected),
-            () => $"only the other is named: {HintOf(first)}"
+            "role=store",
+            gateway
         );
 
-        await other.StopAsync(Deadline.Token);
-        await Deadline.UntilAsync(() => HintOf(first) == "", () => $"the hint ends: {HintOf(first)}");
+        await gateway
+            .Ownership()
+            .UntilAsync(
+                "the store owns the keys",
+                map => map.Members.SequenceEqual([store.Cluster.Identity])
+            );
     }
 
     [Fact]

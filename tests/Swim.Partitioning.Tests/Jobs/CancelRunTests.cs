@@ -1,4 +1,4 @@
-using System.Text;
+using System.Text.Json;
 
 namespace Swim.Partitioning.Tests.Jobs;
 
@@ -24,35 +24,12 @@ public sealed class CancelRunTests
     }
 
     [Fact]
-    public async Task A_member_of_an_earlier_release_begins_no_run_and_is_named_in_the_error()
-    {
-        await using var earlier = await JobService.StartAsync(_ => { });
-        var requests = new List<string>();
-        using var calls = earlier
-            .Cluster.GetContext()
-            .Attach(effects => new EarlierRelease(effects, requests), new TopicUse(MemberJobs.CallName));
-        await using var web = await JobService.StartAsync(_ => { }, earlier);
-        await web.KnowsJobsOfAsync(earlier);
-
-        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => CancelAsync(web));
-
-        Assert.Contains($"{earlier.Cluster.LocalEndPoint}, whose release cannot cancel", refusal.Message);
-        Assert.Contains("\"runs\":false", Assert.Single(requests));
-    }
+    public void A_reply_has_the_field_by_which_the_previous_release_accepts_it() =>
+        Assert.Equal(
+            """{"refusal":null,"run":null,"acknowledgesCancel":true}""",
+            JsonSerializer.Serialize(new RunNowReply(null, null), JobJson.Default.RunNowReply)
+        );
 
     private static Task<JobRunRecord?> CancelAsync(JobService service, string name = nameof(Report)) =>
         ClusterJob.CancelRunAsync(service.Cluster, name, Deadline.Token);
-
-    /// <summary>Answers as the holder of a job does in release 0.1.0-alpha.0.698.</summary>
-    private sealed class EarlierRelease(IExtensionEffects effects, List<string> requests) : Extension(effects)
-    {
-        public override void Received(SwimMessage message)
-        {
-            if (message.Kind == SwimMessageKind.Call)
-            {
-                requests.Add(Encoding.UTF8.GetString(message.Payload.Span));
-                message.Reply("""{"refusal":null,"run":null}""");
-            }
-        }
-    }
 }

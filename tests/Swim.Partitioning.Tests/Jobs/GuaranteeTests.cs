@@ -35,12 +35,13 @@ public sealed class GuaranteeTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_job_at_a_member_without_streams_runs_and_warns_that_it_has_no_lease()
+    public async Task A_job_at_a_member_without_streams_takes_the_lease()
     {
-        _ = Run(Start(streams: false), "report", Named("report"), _stop.Token);
+        var node = Start(streams: false);
+        _ = Run(node, "report", Named("report"), _stop.Token);
 
         await RunsAsync("report");
-        await _log.SaysAsync("has no lease");
+        await AnnouncesLeaseAsync(node);
     }
 
     [Fact]

@@ -120,7 +120,7 @@ public sealed class IdentityTests
     }
 
     [Fact]
-    public async Task A_member_that_has_no_name_left_for_a_lease_warns_and_runs_the_job()
+    public async Task A_member_that_has_no_name_left_for_a_lease_waits_with_a_hint()
     {
         await using var node = TestService.StartNode();
         var log = new KeptLog();
@@ -132,8 +132,9 @@ public sealed class IdentityTests
 
         _ = ClusterJob.RunAsync(node, OldNameAsync, _options, log.Logger, Deadline.Token);
 
-        await log.SaysAsync("It has no lease, so each side of a partition runs it");
-        await RunsAsync(1);
+        await log.SaysAsync("this member cannot tell the others that it has the job");
+        Assert.Contains(node.Hints, hint => hint.Kind == SwimHintKind.JobWaits);
+        Assert.Empty(_runs);
     }
 
     private Task RunsAsync(int count) =>

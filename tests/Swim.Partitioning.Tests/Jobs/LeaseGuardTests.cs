@@ -22,28 +22,22 @@ public sealed class LeaseGuardTests : LeasedCluster
         JobHistory.CheckStrictly(Job.History);
     }
 
-    [Theory]
-    [InlineData(true, "This is no exchange about leases.")]
-    [InlineData(false, "This is no request about a lease.")]
-    public void A_call_that_the_keeper_cannot_read_fails_at_once_and_cancels_no_run(
-        bool isExchange,
-        string reason
-    )
+    [Fact]
+    public void A_call_that_the_keeper_cannot_read_fails_at_once_and_cancels_no_run()
     {
         var all = Form(2);
-        var name = isExchange ? LeaseKeeper.TopicName : Job.Identity.LeaseName;
 
         var call = all[1]
             .Process.Context.CallAsync(
                 all[0].Identity,
-                name,
+                LeaseKeeper.TopicName,
                 "?"u8.ToArray(),
                 LeaseLink.CallTimeout,
                 Deadline.Token
             );
 
         Cluster.Within(0.1, () => call.IsCompleted);
-        Assert.EndsWith(reason, call.Exception?.InnerException?.Message);
+        Assert.EndsWith("This is no exchange about leases.", call.Exception?.InnerException?.Message);
         Cluster.Run(30);
         Assert.Null(Assert.Single(Job.History).CancelledAt);
     }

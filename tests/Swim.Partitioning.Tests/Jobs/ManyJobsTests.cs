@@ -127,14 +127,6 @@ public sealed class ManyJobsTests
     }
 
     [Fact]
-    public void A_report_that_fits_has_the_form_that_earlier_releases_read()
-    {
-        var jobs = Tenants(1_000, _ => true);
-
-        Assert.Equal(jobs, ReportOf(Web, jobs).Read(JobJson.Default.JobReportArray));
-    }
-
-    [Fact]
     [Trait("Tier", "Slow")]
     public void A_packed_report_fits_and_keeps_the_holder_and_the_first_hints()
     {
@@ -248,7 +240,10 @@ public sealed class ManyJobsTests
             new JobState(null, [.. runs]),
             JobJson.Default.JobState
         );
-        await service.Cluster.SetStateAsync(JobState.KeyOf(name), state, Deadline.Token);
+        await service
+            .Cluster.GetContext()
+            .SetStateAsync(JobState.KeyOf(name), state)
+            .Within("the write ends");
         await Deadline.UntilAsync(
             () =>
                 JobState.BytesIn(service.Cluster.GetContext().View.Snapshot!, name).Span.SequenceEqual(state),

@@ -79,7 +79,7 @@ public sealed class RunEndTests
     {
         await using var node = TestService.StartNode();
 
-        await node.SetStateAsync(RunMark.KeyOf("report"), mark, Deadline.Token);
+        await node.SetStateAsync(PlainKeys.OfLastRun("report"), mark, Deadline.Token);
 
         Assert.Equal(isRun, ClusterJob.LastRunOf(node, "report") is not null);
     }
@@ -95,9 +95,9 @@ public sealed class RunEndTests
     {
         await using var node = TestService.StartNode();
 
-        await node.SetStateAsync(RunMark.KeyOf("report"), plain, Deadline.Token);
+        await node.SetStateAsync(PlainKeys.OfLastRun("report"), plain, Deadline.Token);
         await node.GetContext()
-            .SetStateAsync(RunMark.ReservedKeyOf("report"), "ran 2026-01-02T00:00:00Z"u8.ToArray())
+            .SetStateAsync(RunMark.KeyOf("report"), "ran 2026-01-02T00:00:00Z"u8.ToArray())
             .Within("the write ends");
 
         Assert.Equal(day, ClusterJob.LastRunOf(node, "report")?.Day);

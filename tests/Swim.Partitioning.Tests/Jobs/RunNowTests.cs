@@ -131,18 +131,13 @@ public sealed class RunNowTests
     public async Task An_unknown_name_is_refused_with_the_names_that_exist()
     {
         await using var service = await JobService.WithReportAsync();
-        await using var apart = await JobService.StartAsync(WithoutStreams);
 
-        var refusals = await Task.WhenAll(RefusalAtAsync(service), RefusalAtAsync(apart));
+        var refusal = await Assert.ThrowsAsync<ArgumentException>(() => service.RunNowAsync("Reprot"));
 
         Assert.Equal(
             "No member has a job named 'Reprot'. The jobs of this member are Report.",
-            refusals[0].Message
+            refusal.Message
         );
-        Assert.Contains("Turn Streams on", refusals[1].Message);
-
-        static Task<ArgumentException> RefusalAtAsync(JobService member) =>
-            Assert.ThrowsAsync<ArgumentException>(() => member.RunNowAsync("Reprot"));
     }
 
     [Fact]

@@ -25,6 +25,12 @@ internal sealed class DrivenMember(SwimNode node) : IAsyncDisposable
 
     private readonly Dictionary<string, string> _tags = [];
 
+    private readonly Dictionary<string, ClusterOwnership> _ownerships = Enum.GetValues<OwnershipStrategy>()
+        .ToDictionary(
+            strategy => $"{strategy}",
+            strategy => ClusterOwnership.Start(node, new() { Strategy = strategy })
+        );
+
     /// <param name="arguments">
     /// The address at which others reach it, its name, the file with its keys, and the addresses of seeds.
     /// </param>
@@ -88,7 +94,7 @@ internal sealed class DrivenMember(SwimNode node) : IAsyncDisposable
             case ["beliefs"]:
                 return await BeliefsAsync();
             case ["owners", var strategy]:
-                return await OwnersAsync(Enum.Parse<OwnershipStrategy>(strategy));
+                return await OwnersAsync(_ownerships[strategy]);
             case ["rotate"]:
                 return await node.Keys.RotateAsync();
             case ["leave"]:
@@ -133,16 +139,17 @@ internal sealed class DrivenMember(SwimNode node) : IAsyncDisposable
             .ToDictionaryAsync(member => member.ToString(), member => node.GetMetadata(member).Name);
     }
 
-    /// <summary>The fingerprint of the map, and the first two owners of some keys.</summary>
-    private async Task<string> OwnersAsync(OwnershipStrategy strategy)
+    /// <summary>Waits until all members own keys. Returns the fingerprint of the map, and the first two owners of some keys.</summary>
+    private async Task<string> OwnersAsync(ClusterOwnership ownership)
     {
-        await using var ownership = ClusterOwnership.Start(
-            node,
-            new OwnershipOptions { Strategy = strategy }
-        );
-        var map = (await ownership.WatchAsync().FirstAsync(change => change.After.Members.Count > 0)).After;
+        var map = (await ownership.WatchAsync().FirstAsync(change => OwnAll(change.After))).After;
         var owners = Enumerable.Range(1, 50).SelectMany(number => map.OwnersOf($"key {number}", 2));
         return $"{map.Fingerprint:x} {string.Join(' ', owners.Select(owner => node.GetMetadata(owner).Name))}";
+
+        bool OwnAll(OwnershipMap map) =>
+            map
+                .Members.ToHashSet()
+                .SetEquals(node.Members.Select(member => member.Identity).Append(node.Identity));
     }
 
     /// <summary>What this member knows, for the class <c>View</c> of the tests.</summary>

@@ -25,7 +25,7 @@ internal static class RunningMembers
         await Task.WhenAll(first.WaitUntilActiveAsync(stop), second.WaitUntilActiveAsync(stop));
         Tour.Say("both are", $"{first.ConnectionState} and {second.ConnectionState}");
         await ShareAsync(first, second, news, stop);
-        await DivideAsync(first, stop);
+        await DivideAsync(first, second, stop);
 
         var rotated = await first.Keys.RotateAsync(cancellationToken: stop);
         Tour.Say("the new key is listed", first.Keys.Uses.Any(use => use.Id == rotated));
@@ -110,10 +110,11 @@ internal static class RunningMembers
         Tour.Say("a broadcast", await news.First.WaitAsync(stop));
     }
 
-    private static async Task DivideAsync(SwimNode first, CancellationToken stop)
+    private static async Task DivideAsync(SwimNode first, SwimNode second, CancellationToken stop)
     {
         var options = new OwnershipOptions { Strategy = OwnershipStrategy.BoundedRing, ZoneTag = "zone" };
         await using var ownership = ClusterOwnership.Start(first, options);
+        await using var other = ClusterOwnership.Start(second, options);
         await ownership.WatchAsync(stop).FirstAsync(change => change.After.Members.Count == 2, stop);
         Tour.Say("owners of a key", ownership.OwnersOf(KeyHash.Of("user:42"), 3).Count);
         Tour.Say("it has an owner", ownership.OwnerOf(KeyHash.Of("user:42")) is not null);

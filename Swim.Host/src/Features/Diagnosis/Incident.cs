@@ -88,17 +88,12 @@ internal sealed partial record Incident(
         foreach (var piece in about)
         {
             var accusations = kept.Where(earlier => IsAccusation(earlier) && earlier.Member == piece.Member);
-            var isFalse = piece.Kind switch
-            {
-                // A newcomer learns of a member that others accuse already.
-                EvidenceKind.Joined => accusations.Any(earlier => earlier.Incarnation >= piece.Incarnation)
-                    && accusations.All(earlier => earlier.Observer != piece.Observer),
-                // Members of the first release note this in the step in which they declare a member Down.
-                EvidenceKind.SpokeWhileDown => accusations.Any(earlier =>
-                    earlier.Observer == piece.Observer && earlier.Time == piece.Time
-                ),
-                _ => false,
-            };
+
+            // A newcomer learns of a member that others accuse already.
+            var isFalse =
+                piece.Kind == EvidenceKind.Joined
+                && accusations.Any(earlier => earlier.Incarnation >= piece.Incarnation)
+                && accusations.All(earlier => earlier.Observer != piece.Observer);
 
             if (!isFalse)
             {

@@ -66,12 +66,10 @@ internal sealed class Arrival : Feature
             case SwimEventKind.MemberUp when !_member.Guard.IsOff:
                 RankBehind(occurred.Identity.Generation);
                 break;
-            // A rank counts only in favour of a member that shows by its traits that it reads ranks.
             case SwimEventKind.MetadataChanged
                 when snapshot.SummaryOf(occurred.Identity).Traits?.RankedAs is > 0 and var rank:
                 // The same rank, within which generations decide: two newcomers would pass each other without end.
                 RankBehind(rank - 1);
-                (_hasTraitsToSay, DueAt) = (true, 0);
                 break;
         }
     }

@@ -28,12 +28,10 @@ internal sealed class AbsentMembers(TimeSpan retention, TimeProvider clock)
         // A member that was displaced by a new one in a full table is none of ours (R18.4).
         if (occurred.Kind == SwimEventKind.MemberDown && occurred.HasAfter && !occurred.After.HasLeft)
         {
-            var said = snapshot.SummaryOf(occurred.Identity);
             _members[address] = new Absence(
                 occurred.Identity,
                 clock.GetTimestamp(),
-                said.Keys,
-                said.Traits is not null
+                snapshot.SummaryOf(occurred.Identity).Keys
             );
             _oldestFirst.Enqueue(new(address, _members[address]));
         }
@@ -54,9 +52,8 @@ internal sealed class AbsentMembers(TimeSpan retention, TimeProvider clock)
 
     private bool IsRecent(Absence absent) => clock.GetElapsedTime(absent.Since) < retention;
 
-    private sealed record Absence(NodeIdentity Identity, long Since, KeyClaim Keys, bool AnswersWithNewKey)
+    private sealed record Absence(NodeIdentity Identity, long Since, KeyClaim Keys)
     {
-        public bool CanFollow(KeyState own) =>
-            Keys.IsAsFarAs(own.Claim) || (AnswersWithNewKey && Keys.Ring == own.Ring.Id);
+        public bool CanFollow(KeyState own) => Keys.IsAsFarAs(own.Claim) || Keys.Ring == own.Ring.Id;
     }
 }

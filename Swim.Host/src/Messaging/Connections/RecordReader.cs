@@ -230,14 +230,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         if (kind == RecordKind.Call)
         {
             var name = inbox?.Name ?? named.ReadText();
-            return messenger.Calls.TryAcceptCall(
-                channel,
-                callId,
-                name,
-                inbox ?? messenger.Offer.InboxOfAlias(name),
-                trace,
-                payload
-            );
+            return messenger.Calls.TryAcceptCall(channel, callId, name, inbox, trace, payload);
         }
 
         if (inbox is not null)

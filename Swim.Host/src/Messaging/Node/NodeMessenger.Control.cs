@@ -9,12 +9,12 @@ namespace Swim.Host;
 internal sealed partial class NodeMessenger
 {
     /// <summary>Begins a send, a publish or a call, without validating the arguments.</summary>
+    /// <param name="name">The name of the topic.</param>
     /// <param name="message">What to send.</param>
     /// <param name="post">Runs a callback later. It is called under the messenger's lock.</param>
     /// <param name="ended">Receives the result through <paramref name="post"/>, unless the message is accepted at once.</param>
-    public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)
+    public void Transmit(string name, TopicMessage message, Action<Action> post, Action<CallEnd> ended)
     {
-        var name = message.Name!;
         var outer = Activity.Current;
         var span = StartSpan(message.Kind, name);
         long? began = Telemetry.MeasuresTime ? Clock.GetTimestamp() : null;

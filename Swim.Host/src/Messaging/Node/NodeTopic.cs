@@ -47,7 +47,7 @@ internal sealed class NodeTopic : ITopicReader
     public void Transmit(TopicMessage message, Action<Action> post, Action<CallEnd> ended)
     {
         MessageBounds.RequirePayload(message.Payload.Length, nameof(message));
-        _messenger.Transmit(message with { Name = message.Name ?? Name }, post, ended);
+        _messenger.Transmit(Name, message, post, ended);
     }
 
     public ValueTask PublishAsync(ReadOnlyMemory<byte> payload) =>

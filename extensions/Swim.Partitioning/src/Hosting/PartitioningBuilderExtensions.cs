@@ -107,8 +107,7 @@ public static class PartitioningBuilderExtensions
                 own.LastRunFile is { } file ? Path.GetFullPath(file) : null
             );
 
-            // The tag keeps the job from an agent or another service that is the oldest member. Jobs without a schedule get no tag, because they share their
-            // election with members of earlier releases, which have no such tag.
+            // The tag shows which members have the job, so only those count for MinimumMembers. Another value takes a member out of the election.
             var tag = $"job.{own.Name}";
             registered.AddTag(tag, isNeeded: own.RunOnEachSide);
             own.Tag = tag;

@@ -63,7 +63,7 @@ public static class ClusterJob
     public static DateTimeOffset? LastRunOf(ISwimCluster cluster, string name)
     {
         var keyName = KeyNameOf(cluster, name);
-        string[] keys = [RunMark.KeyOf(keyName), RunMark.ReservedKeyOf(keyName)];
+        string[] keys = [RunMark.KeyOf(keyName), PlainKeys.OfLastRun(keyName)];
         return keys.Select(key => RunMark.Parse(cluster.GetStateText(key)))
             .Where(lastRun => lastRun is { HasRun: true })
             .Max(lastRun => lastRun?.Time);
@@ -144,7 +144,6 @@ public static class ClusterJob
     /// run has ignored its token so far.
     /// </returns>
     /// <exception cref="ArgumentException">No member has a job of that name.</exception>
-    /// <exception cref="InvalidOperationException">The job may be running on a member of a release that cannot cancel runs.</exception>
     /// <exception cref="SwimMessageException">A member that may be running the job did not answer.</exception>
     public static Task<JobRunRecord?> CancelRunAsync(
         ISwimCluster cluster,

@@ -77,11 +77,7 @@ public sealed class ClusterJobOptions
     /// <summary>
     /// Restricts the members that may run the job, by their names and tags. By default it excludes none.
     /// </summary>
-    /// <remarks>
-    /// A job runs only on members that have registered it. For a job without a <see cref="Schedule"/>, and
-    /// for <see cref="ClusterJob.RunAsync"/>, set a filter if agents or other services join the cluster,
-    /// because the job may otherwise wait for one of them.
-    /// </remarks>
+    /// <remarks>A job runs only on members that have registered it.</remarks>
     public MemberFilter Filter { get; set; } = MemberFilter.All;
 
     /// <summary>

@@ -31,13 +31,14 @@ internal interface IJobEffects
     /// <summary>Reports that a reason for waiting no longer holds.</summary>
     void EndWait(string reason);
 
-    /// <summary>Writes a job's last run, of this member or of another, to the shared state. A value of the application is never replaced.</summary>
+    /// <summary>Writes a job's last run, of this member or of another, to the shared state.</summary>
     void Share(string key, RunMark lastRun, bool isOwn);
 
-    /// <summary>
-    /// Sets a key if <paramref name="mayReplace"/> allows it for the current value, because a run may have set the key since this step has read it.
-    /// </summary>
-    void Publish(string key, byte[] state, Func<ReadOnlyMemory<byte>, bool> mayReplace);
+    /// <summary>Writes a job's recent runs to the shared state.</summary>
+    void Publish(string key, byte[] state);
+
+    /// <summary>Removes a key if <paramref name="mayRemove"/> allows it for the current value, because a run may have set the key since this step has read it.</summary>
+    void Remove(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove);
 
     /// <summary>Saves the last run to the file, for the next process.</summary>
     void Save(RunMark lastRun, AppliedSchedule? schedule);

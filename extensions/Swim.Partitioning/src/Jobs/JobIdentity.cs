@@ -27,7 +27,7 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     /// <summary>The capability of a member that has the job, and runs it without a lease.</summary>
     public string TurnName => $"swim:turn/{Family}/{Kind}";
 
-    /// <summary>Whether the job is a leader election. Members of earlier releases know no leaders.</summary>
+    /// <summary>Whether the job is a leader election.</summary>
     public bool IsLeader { get; private init; }
 
     /// <summary>For a job that differs from an earlier job only in its filter, the lease name of the earlier job; otherwise null.</summary>
@@ -71,23 +71,19 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public bool HasNamesakeAt(MemberMetadata member) =>
         KindsByFamily.GetValue(member.Offer, KindsIn)[Family].Any(kind => kind != Kind);
 
-    /// <summary>R22.12: whether a member has this job, and knows who else has it only from the names in their offers.</summary>
-    public bool NeedsNameAt(MemberMetadata member) =>
-        member.Capabilities.Contains(TurnName)
-        || (LeaseLists.ReadsOnlyNames(member.Offer) && member.Offer.Subscriptions.ContainsKey(LeaseName));
+    /// <summary>R22.12: whether a member runs this job without a lease, and so knows who else has it only from the names in their offers.</summary>
+    public bool NeedsNameAt(MemberMetadata member) => member.Capabilities.Contains(TurnName);
 
     /// <summary>R22.7: whether a member may run this job when it is the oldest, without asking for the lease.</summary>
     public bool RunsWithoutLeaseAt(MemberMetadata member) =>
-        member.Offer.SpeaksChannels
-            ? member.Capabilities.Contains(TurnName) || HasOnlyPlainLease(member)
-            : !IsLeader;
+        member.Capabilities.Contains(TurnName) || HasOnlyPlainLease(member);
 
-    /// <summary>Whether a member has this job, or is of a release that does not say which jobs it has.</summary>
+    /// <summary>Whether the offer of a member names this job.</summary>
     public bool MayRunAt(MemberMetadata member) =>
         member.Offer.Subscriptions.ContainsKey(LeaseName) || RunsWithoutLeaseAt(member);
 
     /// <summary>
-    /// Whether a member runs this job under the lease name without a filter. An old member does so during a deployment that registers another filter first.
+    /// Whether a member runs this job under the lease name without a filter. That happens during a deployment that registers another filter first.
     /// </summary>
     private bool HasOnlyPlainLease(MemberMetadata member) =>
         PlainLeaseName is not null

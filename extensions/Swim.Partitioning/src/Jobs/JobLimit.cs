@@ -6,7 +6,7 @@ namespace Swim.Partitioning;
 internal sealed class JobLimit
 {
     /// <summary>
-    /// The most jobs and leaders of a member. A scheduled job uses two of the cluster's 32,768 states, which leaves 2,768 for the application.
+    /// The most jobs and leaders of a member. A scheduled job uses two of the 32,768 states that the cluster has for Swim itself, which leaves 2,768 for other features.
     /// </summary>
     public const int MaxJobs = 15_000;
 

@@ -104,13 +104,6 @@ internal static partial class JobLog
     public static partial void ContinuesWithoutRemoved(ILogger logger, string job, string members);
 
     [LoggerMessage(
-        31,
-        LogLevel.Warning,
-        "The job {Job} has no lease, so it runs at the oldest member, and at each side of a partition. {Reason}"
-    )]
-    public static partial void HasNoLease(ILogger logger, string job, string reason);
-
-    [LoggerMessage(
         32,
         LogLevel.Information,
         "The job {Job} has moved to this member. A job stays with the holder of its lease, which need not be the oldest member"

@@ -213,10 +213,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         if ((key, lastRun) != _sharing && (isOwn || View is { Phase: MemberPhase.Joined, AwaitsSync: false }))
         {
             _sharing = (key, lastRun);
-            TrackWrite(
-                Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{lastRun}"), RunMark.IsMark),
-                Shared
-            );
+            TrackWrite(Member.SetStateAsync(key, Encoding.UTF8.GetBytes($"{lastRun}")), Shared);
         }
 
         void Shared(Exception? failure)
@@ -230,8 +227,10 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         }
     }
 
-    void IJobEffects.Publish(string key, byte[] state, Func<ReadOnlyMemory<byte>, bool> mayReplace) =>
-        TrackWrite(Member.SetStateAsync(key, state, mayReplace), null);
+    void IJobEffects.Publish(string key, byte[] state) => TrackWrite(Member.SetStateAsync(key, state), null);
+
+    void IJobEffects.Remove(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove) =>
+        TrackWrite(Member.RemoveStateAsync(key, mayRemove), null);
 
     void IJobEffects.Save(RunMark lastRun, AppliedSchedule? schedule) => _saver.Save(lastRun, schedule);
 
@@ -244,26 +243,15 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
         _metrics = new JobMetrics(Member.Meter, Job.Name);
         var options = _setup.Options;
-
-        try
-        {
-            var settings = options.RunOnEachSide ? null : options.LeaseSettingsOf(Job);
-            (Lease, _obstacle) = Jobs.Add(this, settings, _setup.Clock);
-        }
-        catch (Exception exception) when (exception is SwimMessageException or ObjectDisposedException)
-        {
-            (Lease, _obstacle) = Jobs.Add(this, settings: null, _setup.Clock);
-
-            if (_obstacle is null)
-            {
-                JobLog.Doubtful(
-                    _logger,
-                    Job.Name,
-                    $"It has no lease, so each side of a partition runs it. {exception.Message}"
-                );
-            }
-        }
-
+        var settings = options.RunOnEachSide ? null : options.LeaseSettingsOf(Job);
+        (Lease, _obstacle) = View.HasChannels
+            ? Jobs.Add(this, settings, _setup.Clock)
+            : (
+                null,
+                settings is null
+                    ? null
+                    : "A lease needs messages, which the wire protocol of foca does not carry. Set RunOnEachSide"
+            );
         Lease?.Changed += LeaseChanged;
         Lease?.Founded += Founded;
         Crashes = Lease is null ? null : CreateCrashGuard(Lease);

@@ -13,9 +13,6 @@ internal sealed class MemberJobs(IMemberContext member)
     private readonly HashSet<JobRunner> _runners = [];
     private ExtensionDriver<RunCalls>? _calls;
 
-    /// <summary>Whether the member can call the others.</summary>
-    public bool HasPort => member.Options is { HasMessages: true };
-
     public SpreadHint SpreadHint { get; } = new(member);
 
     public WaitLog WaitLog { get; } = new(member.StopClock);
@@ -40,26 +37,20 @@ internal sealed class MemberJobs(IMemberContext member)
 
     /// <summary>Adds a job.</summary>
     /// <param name="settings">The settings of its lease; null if it wants none.</param>
-    /// <returns>The job's lease, if it has one. Otherwise the reason, if any, why the member cannot announce that it runs the job without a lease.</returns>
-    /// <exception cref="SwimMessageException">The member's offer has no room for its leases.</exception>
+    /// <returns>The job's lease, if it has one, and the reason, if any, why the member cannot announce the job.</returns>
     public (Lease? Lease, string? Obstacle) Add(JobRunner runner, LeaseSettings? settings, TimeProvider clock)
     {
         lock (_lock)
         {
             Lease? lease = null;
-            var refusal = !HasPort ? "This member has no channels. Turn Streams on." : null;
+            var refusal = settings is null
+                ? Refusal(() => member.AddCapability(runner.Job.TurnName))
+                : Refusal(() => lease = MemberLeases.Of(member).Open(settings, clock));
 
-            if (HasPort)
-            {
-                lease = settings is null ? null : MemberLeases.Of(member).Open(settings, clock);
-                refusal = lease is null ? Refusal(() => member.AddCapability(runner.Job.TurnName)) : null;
-
-                // If this is refused, the job still runs, but other members cannot ask for a run.
-                Refusal(() =>
-                    _calls ??= member.Attach(effects => new RunCalls(effects, this), UseOf(CallName))
-                );
-            }
-
+            // If this is refused, the job still runs, but other members cannot ask for a run.
+            Refusal(() =>
+                _calls ??= member.Attach(effects => new RunCalls(effects, this), new TopicUse(CallName))
+            );
             return (lease, refusal);
         }
     }
@@ -110,8 +101,6 @@ internal sealed class MemberJobs(IMemberContext member)
             runner.Ask(request.Runs, answered);
         }
     }
-
-    private static TopicUse UseOf(string name) => new(name);
 
     private static string? Refusal(Action addName)
     {

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Swim.Partitioning;
 
-/// <summary>R22.16: what a holder tells its successors about the crashes during the work of a lease. An earlier release drops the last three fields.</summary>
+/// <summary>R22.16: what a holder tells its successors about the crashes during the work of a lease.</summary>
 /// <param name="Count">How many holders in a row have ended during the work.</param>
 /// <param name="IsOpen">Whether the work is under way, so that the end of this holder's process would count as a further crash.</param>
 /// <param name="RetryAt">When the longest wait after the last crash ends; null if there is no wait.</param>

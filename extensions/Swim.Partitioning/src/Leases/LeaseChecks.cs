@@ -20,7 +20,8 @@ internal static class LeaseChecks
         var others = snapshot
             .Members.Select(other => other.Identity)
             .Where(other =>
-                snapshot.GetMetadata(other).Offer is { IsStrict: false } offer && HasLeases(offer)
+                snapshot.GetMetadata(other).Offer is { IsStrict: false } offer
+                && offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName)
             )
             .OrderBy(other => other.Generation)
             .ToList();
@@ -54,9 +55,4 @@ internal static class LeaseChecks
             );
         }
     }
-
-    private static bool HasLeases(MemberOffer offer) =>
-        offer.Subscriptions.Keys.Any(name =>
-            name == LeaseKeeper.TopicName || LeaseId.Parse(name) is not null
-        );
 }

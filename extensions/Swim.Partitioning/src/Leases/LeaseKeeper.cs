@@ -118,11 +118,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
 
         StepDueLeases();
 
-        if (message.Name != TopicName)
-        {
-            AnswerOne(message);
-        }
-        else if (message.Payload.Span.SequenceEqual(ExchangeCodec.ListRequest.Span))
+        if (message.Payload.Span.SequenceEqual(ExchangeCodec.ListRequest.Span))
         {
             message.Reply(_lists.Encode());
         }
@@ -344,26 +340,5 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         Effects.WakeAt(
             _leases.Count + _links.Count > 0 ? _beatAt.Awake + LeaseState.RenewalPeriod : AwakeTime.Never
         );
-    }
-
-    /// <summary>Answers a request about a single lease, from a member of an earlier release that does not batch its requests into exchanges.</summary>
-    private void AnswerOne(SwimMessage call)
-    {
-        _links.To(call.Sender).Incoming.HeardAt = Effects.AwakeNow;
-
-        if (
-            LeaseId.Parse(call.Name) is { } id
-            && _leases.TryGetValue(id, out var lease)
-            && LeaseJson.Read(call.Payload.Span, LeaseJson.Default.LeaseRequest) is { } request
-            && request.News.IsInBounds()
-            && Step(lease, Event.NewRequested(call.Sender, request.ToStep())).Reply is { } reply
-        )
-        {
-            call.Reply(reply.ToJson(), LeaseJson.Default.LeaseReply);
-        }
-        else
-        {
-            call.Fail("This is no request about a lease.");
-        }
     }
 }

@@ -9,7 +9,7 @@ internal readonly record struct LeaseId(ulong Family, ulong Kind)
 {
     private const string Prefix = "swim:lease/";
 
-    /// <summary>The name of the calls about this lease, for members of earlier releases that send one call per request.</summary>
+    /// <summary>The name of the lease in the offer of a member (R22.12).</summary>
     public string Name => $"{Prefix}{Family:x16}/{Kind:x16}";
 
     /// <summary>Returns null for a name that is not that of a lease.</summary>
@@ -30,7 +30,7 @@ internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Ta
     public const string TagValue = "on";
 
     /// <summary>
-    /// False for the lease of a group of worker keys. The member's offer need not name such a lease, because the earlier releases that rely on names have none.
+    /// False for the lease of a group of worker keys. The member's offer need not name such a lease, because workers never run without a lease.
     /// </summary>
     public bool IsOfJob { get; init; } = true;
 

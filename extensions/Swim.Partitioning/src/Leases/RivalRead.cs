@@ -4,7 +4,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>The witness row of a possible rival: a process that this member cannot reach, and that may hold or claim a lease.</summary>
-/// <param name="Reservations">The leases that the process may hold or claim; null if its release has no reservations.</param>
+/// <param name="Reservations">The leases that the process may hold or claim; null if the table has no row of reservations for it.</param>
 /// <param name="IsRenewed">Whether the process renews its row; false while the reads have not shown that yet.</param>
 /// <param name="IsOlder">Whether the process has started before this member.</param>
 internal sealed record RivalRow(

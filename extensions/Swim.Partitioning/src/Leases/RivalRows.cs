@@ -27,8 +27,8 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
         witness.LastRead is { } read ? new([.. FindRivals(read.Rows)], read.AfterVersion) : new([], 0);
 
     /// <summary>
-    /// Whether a process renews its row and may be an heir. An heir may have taken over a lease from a process that is older than this member, is
-    /// known to this member, or has reservations.
+    /// Whether a process renews its row and may be an heir. An heir may have taken over a lease from a process that is older than this member or
+    /// is known to this member.
     /// </summary>
     public bool MayBeHeir(NodeIdentity process)
     {
@@ -49,8 +49,7 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
 
     /// <summary>
     /// Returns the processes that may have taken over a lease. A lease passes only between processes that run at the same time, and can pass several
-    /// times. A process that has restarted at the same address has not met its predecessor. A younger process with reservations may have begun a
-    /// lease while this member had no reservation (R24.7), and may have passed the lease to a process of an earlier release.
+    /// times. A process that has restarted at the same address has not met its predecessor.
     /// </summary>
     private HashSet<NodeIdentity> FindHeirs(IReadOnlyDictionary<NodeIdentity, WatchedRow> rows)
     {
@@ -59,9 +58,7 @@ internal sealed class RivalRows(MemberWitness witness, MemberView view)
             .OrderByDescending(process => rows[process].KnownFor)
             .ToList();
         var line = rivals.FindAll(process =>
-            IsOlder(process)
-            || Snapshot.StandingOf(process) != Standing.Unknown
-            || rows[process].Reservations is not null
+            IsOlder(process) || Snapshot.StandingOf(process) != Standing.Unknown
         );
         HashSet<NodeIdentity> heirs = [];
 

@@ -9,8 +9,8 @@ namespace Swim.Partitioning;
 /// <param name="ZoneTag">The tag with the zone; null if all are in one.</param>
 internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = null, string? ZoneTag = null)
 {
-    /// <summary>Whether a member without a name and tags is left out only as long as it publishes no metadata at all.</summary>
-    public bool ExcludesSilentMembersOnly => IsByTags && Filter.Matches(MemberMetadata.None);
+    /// <summary>Whether another member is chosen only while it says that it has an ownership.</summary>
+    public bool NeedsOwnership { get; init; }
 
     // Tags come shortly after the member itself. Without this rule it would first own keys by the weight 1, and then others.
     private bool IsByTags =>
@@ -19,7 +19,11 @@ internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = nul
     /// <summary>The chosen members, this one included, in their order.</summary>
     public ChosenMember[] From(SwimSnapshot<NodeIdentity> snapshot)
     {
-        var identities = snapshot.Members.Select(member => member.Identity);
+        var identities = snapshot
+            .Members.Select(member => member.Identity)
+            .Where(member =>
+                !NeedsOwnership || snapshot.GetMetadata(member).Traits is { HasOwnership: true }
+            );
 
         // One that left, or was declared Down, is no member to the others.
         if (snapshot.ConnectionState != ConnectionState.Defunct)
@@ -36,15 +40,9 @@ internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = nul
         ];
     }
 
-    /// <summary>Whether a member is left out because its metadata is not known, which may still arrive.</summary>
-    public bool LacksMetadataIn(SwimSnapshot<NodeIdentity> snapshot) =>
-        snapshot.Members.Any(member => IsLacking(snapshot.GetMetadata(member.Identity)));
-
-    private bool IsLacking(MemberMetadata metadata) => IsByTags && metadata.InstanceId == Guid.Empty;
-
     private ChosenMember? Read(NodeIdentity identity, MemberMetadata metadata)
     {
-        if (IsLacking(metadata) || !Filter.Matches(metadata))
+        if ((IsByTags && metadata.InstanceId == Guid.Empty) || !Filter.Matches(metadata))
         {
             return null;
         }

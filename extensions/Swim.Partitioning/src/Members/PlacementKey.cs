@@ -7,10 +7,7 @@ namespace Swim.Partitioning;
 public enum PlacementKey
 {
     /// <summary>The member's name determines its keys, so it keeps them when its address changes.</summary>
-    /// <remarks>
-    /// The endpoint is used for a member without a unique name, and for all members while one of the first
-    /// release is in the cluster.
-    /// </remarks>
+    /// <remarks>The endpoint is used for a member without a unique name.</remarks>
     Name = 0,
 
     /// <summary>The member's endpoint determines its keys, so it keeps them when its name changes.</summary>

@@ -14,6 +14,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
     private readonly ISwimCluster _cluster;
     private readonly MemberChoice _choice;
+    private readonly bool _needsOwnership;
     private readonly PlacementKey _placeBy;
     private readonly MapMaker _maker;
     private readonly Lock _making = new();
@@ -21,9 +22,6 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     private readonly CancellationTokenSource _disposed = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _following = Task.CompletedTask;
-
-    // Made with the first map, because the member of a service starts later than its ownership.
-    private TimedNames? _names;
 
     /// <param name="cluster">The member that runs here.</param>
     /// <param name="options">Which members own keys.</param>
@@ -35,6 +33,9 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     )
     {
         var own = options.Checked();
+
+        // A filter of the application names the owners itself, as a gateway does for the servers behind it.
+        _needsOwnership = own.Filter.Matches(MemberMetadata.None);
 
         if (serviceTags is { Count: > 0 })
         {
@@ -50,7 +51,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
     /// <summary>Starts tracking which member of a cluster owns each key.</summary>
     /// <param name="cluster">The local member, such as a <see cref="SwimNode"/>.</param>
-    /// <param name="options">Which members own keys; null for all, in equal shares.</param>
+    /// <param name="options">Which members own keys; null for all that have an ownership, in equal shares.</param>
     /// <returns>The ownership. It stops when you dispose it, or when the member stops.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public static ClusterOwnership Start(ISwimCluster cluster, OwnershipOptions? options = null)
@@ -112,7 +113,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
     /// <summary>
     /// Stops tracking the membership, and ends all sequences of <see cref="WatchAsync"/>. The last map stays
-    /// readable.
+    /// readable. Without a filter, the other members take over the keys of a member that has no ownership left.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -131,7 +132,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     private bool KnowsOwners() =>
         !_cluster.IsJoining
         && (
-            !_choice.LacksMetadataIn(_cluster.Snapshot)
+            !_cluster.Snapshot.LacksAnyMetadata()
             || _cluster.WaitForTagsAsync(CancellationToken.None).IsCompletedSuccessfully
         );
 
@@ -140,15 +141,16 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         // A member may have several maps.
         var subject = Guid.NewGuid().ToString();
         OwnershipPage? page = null;
+        IMemberContext? member = null;
 
         try
         {
             await _cluster.WaitForStartAsync(stop).ConfigureAwait(false);
+            member = _cluster.GetContext();
+            member.CountOwnership(hasBegun: true);
 
             // Alone, it would own every key beside the members that it has not reached yet.
             await _cluster.WaitForTagsAsync(stop).ConfigureAwait(false);
-
-            using var foreignOwners = ForeignOwnerHint.Start(_cluster, _choice, subject);
 
             await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
             {
@@ -157,12 +159,20 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
                 var hasNoOwner =
                     owners.Count == 0 && _cluster.Snapshot.ConnectionState != ConnectionState.Defunct;
                 _cluster.SetHint(SwimHintKind.NoOwner, subject, hasNoOwner ? NoOwner : null);
-                foreignOwners?.Update(owners);
+                _cluster.SetHint(
+                    SwimHintKind.ForeignOwner,
+                    subject,
+                    _choice.Filter.Matches(MemberMetadata.None)
+                        ? ForeignOwnerHint.Of(owners, _cluster.Snapshot)
+                        : null
+                );
             }
         }
         finally
         {
             _cluster.SetHint(SwimHintKind.NoOwner, subject, null);
+            _cluster.SetHint(SwimHintKind.ForeignOwner, subject, null);
+            member?.CountOwnership(hasBegun: false);
             page?.Remove(this);
             End();
         }
@@ -172,7 +182,6 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     {
         using var scope = _making.EnterScope();
         _ended.TrySetResult();
-        _names?.Dispose();
     }
 
     /// <summary>By the latest members, and not those of an event: after many events at once one map is enough.</summary>
@@ -186,12 +195,14 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         }
 
         var snapshot = _cluster.Snapshot;
-        var members = _choice.From(snapshot);
+
+        // The packets of foca carry no metadata, so no member there can say that it has an ownership.
+        var hasMetadata = _cluster.GetContext().Options is { HasMessages: true };
+        var members = (_choice with { NeedsOwnership = _needsOwnership && hasMetadata }).From(snapshot);
 
         if (_placeBy == PlacementKey.Name)
         {
-            _names ??= new TimedNames(_cluster.GetContext(), _choice, () => Update());
-            members = _names.Apply(members, snapshot);
+            members = NamePlacement.Apply(members, snapshot);
         }
 
         if (_maker.Next(_map.Value, members, snapshot.Identity) is { } next)

@@ -10,9 +10,10 @@ namespace Swim.Partitioning;
 public sealed class OwnershipOptions
 {
     /// <summary>
-    /// Selects the members that own keys, by their names and tags. The default is all members.
+    /// Selects the members that own keys, by their names and tags. The default is all members
+    /// that have an ownership.
     /// </summary>
-    /// <remarks>If the filter depends on tags, a member owns keys only once its tags are known.</remarks>
+    /// <remarks>A member that matches the names or tags owns keys once its tags are known, even if it has no ownership.</remarks>
     public MemberFilter Filter { get; set; } = MemberFilter.All;
 
     /// <summary>

@@ -147,9 +147,9 @@ internal sealed class WorkerRunner : LeasedExtension
 
     private void Open()
     {
-        if (Member.Options is not { HasMessages: true })
+        if (!View.HasChannels)
         {
-            _refusal = "They need leases, and so messages. Turn the setting Streams on";
+            _refusal = "They need leases, and so messages, which the wire protocol of foca does not carry";
             return;
         }
 

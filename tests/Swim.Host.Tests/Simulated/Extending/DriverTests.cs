@@ -147,17 +147,18 @@ public sealed class DriverTests
     }
 
     [Fact]
-    public void A_state_is_not_replaced_if_its_present_value_must_stay()
+    public void A_state_is_not_removed_if_its_present_value_must_stay()
     {
         var one = Form(1)[0];
         var context = one.Process.Context;
-        context.SetStateAsync("key", new byte[] { 1 }, _ => false);
-        context.SetStateAsync("key", new byte[] { 2 }, present => present.Span[0] == 1);
-        var last = context.SetStateAsync("key", new byte[] { 3 }, present => present.Span[0] == 1);
+        context.SetStateAsync("kept", new byte[] { 1 });
+        context.SetStateAsync("removed", new byte[] { 2 });
+        context.RemoveStateAsync("kept", present => present.Span[0] == 2);
+        var last = context.RemoveStateAsync("removed", present => present.Span[0] == 2);
         _cluster.Within(1, () => last.IsCompletedSuccessfully);
 
-        Assert.True(one.Member.Snapshot.TryGetState("key", out var value));
-        Assert.Equal([2], value.ToArray());
+        Assert.True(one.Member.Snapshot.TryGetState("kept", out _));
+        Assert.False(one.Member.Snapshot.TryGetState("removed", out _));
     }
 
     private Probe Of(VirtualMachine machine) => _drivers[machine.Number].Shared;

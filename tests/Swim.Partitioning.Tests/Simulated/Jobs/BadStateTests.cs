@@ -6,9 +6,12 @@ namespace Swim.Partitioning.Tests.Simulated;
 public sealed class BadStateTests : LeasedCluster
 {
     [Theory]
-    [InlineData("job/report", "ran 9999-12-31T23:59:59.9999999Z")]
-    [InlineData("run/report", """{"schedule":{"text":"5s UTC","since":"9999-12-31T23:59:59Z"},"runs":[]}""")]
-    [InlineData("run/report", """{"schedule":null,"runs":[null,{"member":7}]}""")]
+    [InlineData("swim:job/fa174d014d82a584", "ran 9999-12-31T23:59:59.9999999Z")]
+    [InlineData(
+        "swim:run/fa174d014d82a584",
+        """{"schedule":{"text":"5s UTC","since":"9999-12-31T23:59:59Z"},"runs":[]}"""
+    )]
+    [InlineData("swim:run/fa174d014d82a584", """{"schedule":null,"runs":[null,{"member":7}]}""")]
     public void A_job_continues_after_a_bad_value_under_its_key(string key, string value)
     {
         (Options.Schedule, Job.RunSeconds) = ("5s", 1);

@@ -1,13 +1,13 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
-/// <summary>What names a job in the shared state and in the table of the witness, as release 0.1.0-alpha.0.1369 writes and reads it.</summary>
+/// <summary>What names a job in the shared state and in the table of the witness, as the previous release writes and reads it.</summary>
 public sealed class JobKeyBytesTests
 {
     [Fact]
     public void The_reserved_keys_of_a_job_have_the_hash_of_its_name() =>
         Assert.Equal(
             "swim:job/fa174d014d82a584 swim:run/fa174d014d82a584",
-            $"{RunMark.ReservedKeyOf("report")} {JobState.ReservedKeyOf("report")}"
+            $"{RunMark.KeyOf("report")} {JobState.KeyOf("report")}"
         );
 
     [Fact]

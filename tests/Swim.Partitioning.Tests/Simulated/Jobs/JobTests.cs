@@ -182,9 +182,9 @@ public sealed class JobTests
     {
         var all = Scheduled(2);
         _cluster.Run(60);
-        all[1].SetState("job/report", Encoding.UTF8.GetBytes(state));
+        all[1].SetState(RunMark.KeyOf("report"), Encoding.UTF8.GetBytes(state));
         AssertRuns(10, (1, 60));
-        all[1].Member.Snapshot.TryGetState("job/report", out var said);
+        all[1].Member.Snapshot.TryGetState(RunMark.KeyOf("report"), out var said);
         Assert.StartsWith("ran 2026-01-01T00:01:00", Encoding.UTF8.GetString(said.Span));
     }
 
@@ -193,7 +193,7 @@ public sealed class JobTests
     [InlineData("ran 2026-01-01T00:30:00Z")]
     public void A_run_in_the_far_future_holds_nothing_up(string mark)
     {
-        Scheduled(1)[0].SetState("job/report", Encoding.UTF8.GetBytes(mark));
+        Scheduled(1)[0].SetState(RunMark.KeyOf("report"), Encoding.UTF8.GetBytes(mark));
         AssertRuns(70, (1, 60));
     }
 
@@ -223,6 +223,7 @@ public sealed class JobTests
         var second = _cluster.Add(null, wrong.Start());
         var third = _cluster.Add(Defaults with { AloneAfter = TimeSpan.Zero }, second);
         second.Job = third.Job = _job;
+        wrong.Process.Context.AddCapability(_job.Identity.TurnName);
         second.Start();
         _cluster.After(20, wrong.Stop);
         _cluster.After(40, () => third.Start());

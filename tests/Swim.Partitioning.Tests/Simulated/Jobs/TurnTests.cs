@@ -22,6 +22,7 @@ public sealed class TurnTests
             }
         );
         var all = _cluster.Form(2, prepare: one => one.Job = one.Number == 2 ? job : null);
+        all[0].Process.Context.AddCapability(job.Identity.TurnName);
         all[1].Tag(("jobs", "yes"));
         for (var turn = 0; turn < 2; turn++)
         {
@@ -87,10 +88,11 @@ public sealed class TurnTests
         var one = _cluster.Machines[0];
         _cluster.After(
             70,
-            () => one.SetState("job/report", Encoding.UTF8.GetBytes($"{word} 2106-01-01T00:00:00Z"))
+            () =>
+                one.SetState(RunMark.KeyOf("report"), Encoding.UTF8.GetBytes($"{word} 2106-01-01T00:00:00Z"))
         );
         _cluster.Run(seconds);
-        one.Member.Snapshot.TryGetState("job/report", out var said);
+        one.Member.Snapshot.TryGetState(RunMark.KeyOf("report"), out var said);
         Assert.StartsWith(expected, Encoding.UTF8.GetString(said.Span));
     }
 
@@ -118,6 +120,8 @@ public sealed class TurnTests
     public void With_zones_a_member_owns_keys_once_it_spoke_and_each_zone_and_name_has_its_fingerprint()
     {
         var all = _cluster.Form(2);
+        all[1].HideMetadata();
+        _cluster.Run(2);
         all[0].Tag(("zone", "eu"));
         var chosen = Assert.Single(
             new MemberChoice(MemberFilter.All, ZoneTag: "zone").From(all[0].Member.Snapshot)

@@ -101,23 +101,13 @@ public sealed class ExchangeTests : LeasedCluster
         }
     }
 
-    private static LeaseRequest RequestOf(LeaseRequestKind kind, long number, ElectorateJson? electorate) =>
-        new(
-            kind,
-            number,
-            TimeSpan.FromSeconds(20),
-            new LeaseNews(electorate, [], [], null, IsStopping: false),
-            null,
-            -1
-        );
-
     private (LeaseId, Request<NodeIdentity>) RenewalOf(long number)
     {
-        var voters = new VotersJson([_holder.Identity, _voter.Identity], _holder.Identity);
-        return (Id, RequestOf(LeaseRequestKind.Renew, number, new(number, 0, voters, null)).ToStep());
+        var electorate = ElectorateOf(number, [_holder.Identity, _voter.Identity], _holder.Identity);
+        return (Id, RequestOf(RequestKind.Renew, number, NewsOf(electorate), released: -1));
     }
 
-    private bool IsFree() => Ask(_rival, _voter, RequestOf(LeaseRequestKind.Poll, 0, null))!.IsGranted;
+    private bool IsFree() => Ask(_rival, _voter, PollOf())!.IsGranted;
 
     private ExchangeReply Send(
         long sequence,

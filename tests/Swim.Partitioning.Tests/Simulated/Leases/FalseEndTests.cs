@@ -201,8 +201,7 @@ public sealed class FalseEndTests : LeasedCluster
     public void The_report_of_another_member_does_not_end_a_holder_that_is_connected()
     {
         var all = Form(3);
-        var news = new LeaseNews(null, [], [all[0].Identity], null, IsStopping: false);
-        var poll = new LeaseRequest(LeaseRequestKind.Poll, 0, TimeSpan.FromSeconds(20), news, null, 0);
+        var poll = PollOf(NewsOf(ended: [all[0].Identity]));
         var reply = Ask(all[2], all[1], poll)!;
 
         Assert.Empty(reply.News.Ended);

@@ -102,12 +102,18 @@ public sealed class FoundingTests : LeasedCluster
     [InlineData(0, false, 120, 125)]
     public void R22_5_A_job_that_is_added_just_after_a_crash_waits_only_for_an_instance_without_metadata(
         int crashed,
-        bool isTagged,
+        bool hasMetadata,
         int least,
         int most
     )
     {
-        var all = Cluster.Form(2, isTagged ? Mail : Defaults);
+        var all = Cluster.Form(2);
+
+        if (!hasMetadata)
+        {
+            all[crashed].HideMetadata();
+        }
+
         Cluster.Run(10);
         all[crashed].Crash();
         Cluster.Run(2);

@@ -1,3 +1,5 @@
+using Swim.Core.Leases;
+
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>R22.1, R22.4, R22.5, R22.6: what options, absurd numbers and wrong clocks do to a job.</summary>
@@ -299,42 +301,44 @@ public sealed class LeaseLimitTests : LeasedCluster
     private void SendAbsurd(string field, VirtualMachine faulty, VirtualMachine[] all)
     {
         var run = new LatestRun(faulty.Identity, Midnight, Midnight, 1, IsCatchUp: false, IsOpen: false);
-        var news = new LeaseNews(
-            field == "electorate"
-                ? new ElectorateJson(Huge, 0, new VotersJson([faulty.Identity], null), null)
-                : null,
-            [],
-            [],
-            field == "progress" ? new JobProgress(Huge, 1, null, run, 0) : null,
-            IsStopping: false
+        var news = NewsOf(
+            field == "electorate" ? ElectorateOf(Huge, [faulty.Identity]) : null,
+            progress: field == "progress" ? new JobProgress(Huge, 1, null, run, 0) : null
         );
 
         if (field == "reply")
         {
-            faulty.Messages.Subscribe(Job.Identity.LeaseName).Handler = call =>
-                call.Reply(
-                    new LeaseReply(true, Huge, null, false, news with { IsStopping = true }),
-                    LeaseJson.Default.LeaseReply
-                );
+            var reply = new Reply<NodeIdentity>(
+                true,
+                Huge,
+                null,
+                false,
+                new(null, [], [], null, isStopping: true)
+            );
+            faulty.Messages.Subscribe(Job.Identity.LeaseName);
+            faulty.Messages.Subscribe(LeaseKeeper.TopicName).Handler = call =>
+            {
+                if (!call.IsMark && ExchangeCodec.ReadExchange(call.Payload) is { } exchange)
+                {
+                    call.Reply(
+                        ExchangeCodec.Write(
+                            new ExchangeReply(false, [], [.. exchange.Requests.Select(_ => reply)])
+                        )
+                    );
+                }
+            };
             Cluster.Run(3);
             return;
         }
 
         var kind = field switch
         {
-            "claim" => LeaseRequestKind.Claim,
-            "renewal" => LeaseRequestKind.Renew,
-            _ => LeaseRequestKind.Poll,
+            "claim" => RequestKind.Claim,
+            "renewal" => RequestKind.Renew,
+            _ => RequestKind.Poll,
         };
         var number = field is "poll" or "claim" or "renewal" ? Huge : 0;
-        var request = new LeaseRequest(
-            kind,
-            number,
-            TimeSpan.FromSeconds(20),
-            news,
-            null,
-            field == "released" ? Huge : 0
-        );
+        var request = RequestOf(kind, number, news, released: field == "released" ? Huge : 0);
         Assert.All(all, one => Assert.NotNull(Ask(faulty, one, request)));
     }
 

@@ -306,7 +306,7 @@ public sealed class LeaseReservationTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_7_An_older_process_of_an_earlier_release_is_a_rival_for_every_job()
+    public void R24_7_An_older_process_without_a_row_of_reservations_is_a_rival_for_every_job()
     {
         Side(1, "idle", machine => _database.WithoutReservations.Add(machine));
         var younger = Start("live");
@@ -314,22 +314,6 @@ public sealed class LeaseReservationTests : LeasedCluster
 
         Assert.Empty(Job.History);
         Assert.Contains("ClusterName", younger.Process.Job!.Lease.Status.Reason);
-    }
-
-    [Fact]
-    public void R24_7_An_older_side_waits_for_a_process_of_an_earlier_release_that_has_succeeded_a_younger_holder()
-    {
-        var older = Side(1, "idle");
-        var founder = Start("live");
-        UntilRun(1, 20);
-        var heir = Start("live", founder, machine => _database.WithoutReservations.Add(machine));
-        Cluster.Run(5);
-        founder.Process.Stop();
-        Cluster.Run(20);
-        Switch(older, "live");
-        Cluster.Run(60);
-
-        Assert.Equal([heir], Job.Holders);
     }
 
     private static Dictionary<string, string> TagsOf(string slot) => new() { ["slot"] = slot };

@@ -1,3 +1,5 @@
+using Swim.Core.Leases;
+
 namespace Swim.Partitioning.Tests.Simulated;
 
 /// <summary>A virtual cluster whose members have one job with a lease.</summary>
@@ -18,24 +20,57 @@ public abstract class LeasedCluster
         return all;
     }
 
-    /// <summary>Sends a single lease request as JSON, as a member does that has no combined exchange for all leases. Returns null if the call fails.</summary>
-    private protected LeaseReply? Ask(VirtualMachine from, VirtualMachine to, LeaseRequest request)
-    {
-        var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
-            request,
-            LeaseJson.Default.LeaseRequest
+    private protected static News<NodeIdentity> NewsOf(
+        LeaseElectorate<NodeIdentity>? electorate = null,
+        NodeIdentity[]? ended = null,
+        JobProgress? progress = null
+    ) =>
+        new(
+            electorate is null ? null : new(electorate),
+            [],
+            ended ?? [],
+            progress is null ? null : new(progress),
+            isStopping: false
         );
+
+    private protected static LeaseElectorate<NodeIdentity> ElectorateOf(
+        long number,
+        NodeIdentity[] voters,
+        NodeIdentity? tiebreaker = null
+    ) =>
+        new(
+            number,
+            0,
+            new(voters, tiebreaker is { } one ? new(one) : null, witnessVote: null),
+            previous: null
+        );
+
+    private protected static Request<NodeIdentity> RequestOf(
+        RequestKind kind,
+        long number,
+        News<NodeIdentity> news,
+        long released = 0
+    ) => new(kind, number, TimeSpan.FromSeconds(20).Ticks, news, successor: null, released);
+
+    private protected static Request<NodeIdentity> PollOf(News<NodeIdentity>? news = null) =>
+        RequestOf(RequestKind.Poll, 0, news ?? NewsOf());
+
+    /// <summary>Sends one request about the job's lease, in an exchange of its own. Returns null if the call fails.</summary>
+    private protected Reply<NodeIdentity>? Ask(
+        VirtualMachine from,
+        VirtualMachine to,
+        Request<NodeIdentity> request
+    )
+    {
         var call = from.Process.Context.CallAsync(
             to.Identity,
-            Job.Identity.LeaseName,
-            json,
+            LeaseKeeper.TopicName,
+            ExchangeCodec.Write(new Exchange(0, [], [(Job.Identity.LeaseId, request)])),
             LeaseLink.CallTimeout,
             default
         );
         Cluster.Within(3, () => call.IsCompleted);
-        return call.IsCompletedSuccessfully
-            ? LeaseJson.Read(call.Result.Span, LeaseJson.Default.LeaseReply)
-            : null;
+        return call.IsCompletedSuccessfully ? ExchangeCodec.ReadReply(call.Result)!.Replies[0] : null;
     }
 
     /// <summary>The seconds until the run of this number begins.</summary>

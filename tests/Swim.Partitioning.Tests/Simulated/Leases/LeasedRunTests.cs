@@ -161,7 +161,7 @@ public sealed class LeasedRunTests
         Until(125);
         Assert.Equal("1:60#1 1:60#2 1:60#3 2:60#4 2:120#1", Story);
         Assert.Empty(all[0].Hints);
-        all[2].Member.Snapshot.TryGetState("run/report", out var state);
+        all[2].Member.Snapshot.TryGetState(JobState.KeyOf("report"), out var state);
         Assert.Equal(
             ["Failed", "Failed", "Failed", "Succeeded", "Succeeded"],
             JobState.Read(state.Span)!.Runs.Select(run => $"{run.Outcome}")
@@ -230,15 +230,13 @@ public sealed class LeasedRunTests
         Assert.True(reply.Run is { Outcome: JobOutcome.Succeeded, Run.IsRequested: true });
     }
 
-    /// <summary>R22.5. Without a filter, the older member would count as one that runs the job without a lease (R22.7).</summary>
     [Fact]
     public void A_run_that_is_asked_for_waits_one_settle_time_beside_an_older_member_without_metadata()
     {
-        var tags = new Dictionary<string, string> { ["role"] = "worker" };
-        _options.Filter = new MemberFilter { Tags = tags };
         var stranger = _cluster.Start();
+        stranger.HideMetadata();
         _cluster.Run(5);
-        var newcomer = _cluster.Add(Defaults with { Tags = tags }, stranger);
+        var newcomer = _cluster.Add(null, stranger);
         newcomer.Job = _job;
         var worker = newcomer.Start().Process.Job!;
 

@@ -152,26 +152,6 @@ public sealed class ManyLeasesTests
     }
 
     [Fact]
-    public void The_names_that_a_member_without_an_exchange_needs_are_shown_first()
-    {
-        var member = Form(1, Many)[0];
-        var name = _jobs[^1].Identity.LeaseName;
-        var old = _cluster.Start(null, member);
-        _cluster.Run(5);
-        Assert.DoesNotContain(name, OfferOf(member, at: old).Keys);
-
-        var calls = old.Messages.Subscribe(name);
-        _cluster.Run(5);
-
-        Assert.Contains(name, OfferOf(member, at: old).Keys);
-        var request = LeaseJson.Read(
-            calls.Read.First(call => !call.IsMark).Payload.Span,
-            LeaseJson.Default.LeaseRequest
-        );
-        Assert.Contains(member.Identity, request!.News.Electorate!.Voters.Members);
-    }
-
-    [Fact]
     public void A_job_is_left_to_a_member_that_cannot_know_of_its_lease()
     {
         var member = Form(1, Many)[0];

@@ -12,8 +12,7 @@ public sealed class PromptHandoverTests : LeasedCluster
         Cluster.Run(3);
 
         // A member keeps dialling while one of its replies is unacknowledged. The holder's answer acknowledges them all.
-        var news = new LeaseNews(null, [], [], null, IsStopping: false);
-        Ask(all[1], all[0], new(LeaseRequestKind.Poll, 0, TimeSpan.FromSeconds(20), news, null, 0));
+        Ask(all[1], all[0], PollOf());
 
         // The closed connection causes two checks of the port, of a second each. Only a call causes another.
         Cluster.BlocksDatagrams = true;

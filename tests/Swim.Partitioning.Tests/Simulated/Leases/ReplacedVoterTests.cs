@@ -151,16 +151,11 @@ public sealed class ReplacedVoterTests : LeasedCluster
         var all = Form(4);
 
         // A poll has no number, but its electorate (the set of voters) does. All members count on from a number whose clock is ahead.
-        var voters = new VotersJson([.. all.Select(one => one.Identity)], Tiebreaker: null);
-        var ahead = new ElectorateJson(Midnight.AddDays(1).ToUnixTimeMilliseconds(), 0, voters, null);
-        var poll = new LeaseRequest(
-            LeaseRequestKind.Poll,
-            0,
-            TimeSpan.Zero,
-            new(ahead, [], [], null, false),
-            null,
-            0
+        var ahead = ElectorateOf(
+            Midnight.AddDays(1).ToUnixTimeMilliseconds(),
+            [.. all.Select(one => one.Identity)]
         );
+        var poll = PollOf(NewsOf(ahead));
         Array.ForEach(all[1..], other => Ask(all[0], other, poll));
         Cluster.Split(all[..2]);
         Ask(all[1], all[0], poll);

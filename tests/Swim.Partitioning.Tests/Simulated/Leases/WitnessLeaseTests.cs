@@ -144,7 +144,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
         UntilRun(2, 130);
     }
 
-    /// <summary>The founder sees no reservations, as one of an earlier release does. The reservations alone would show that the process is no rival.</summary>
+    /// <summary>The founder sees no reservations, because they alone would show that the process is no rival.</summary>
     [Theory]
     [InlineData(0.001)]
     [InlineData(3)]
@@ -333,14 +333,6 @@ public sealed class WitnessLeaseTests : LeasedCluster
     }
 
     [Fact]
-    public void R24_2_A_member_without_an_exchange_is_told_of_no_tiebreaker_in_place_of_a_witness_vote()
-    {
-        var all = Form(2);
-
-        Assert.Null(TiebreakerAt(all[0], all[1]));
-    }
-
-    [Fact]
     public void R24_5_A_holder_that_loses_the_other_and_the_witness_at_once_waits_for_the_witness()
     {
         Lose(Form(2)[1]);
@@ -362,18 +354,11 @@ public sealed class WitnessLeaseTests : LeasedCluster
         Assert.InRange(_database.Statements - before, 147, 153);
     }
 
-    private NodeIdentity? TiebreakerAt(VirtualMachine voter, VirtualMachine asker)
-    {
-        var poll = new LeaseRequest(
-            LeaseRequestKind.Poll,
-            0,
-            TimeSpan.Zero,
-            new(null, [], [], null, false),
-            null,
-            0
-        );
-        return Ask(asker, voter, poll)!.News.Electorate!.Voters.Tiebreaker;
-    }
+    /// <summary>The tiebreaker of a voter's electorate; null if a witness vote decides a tie instead.</summary>
+    private NodeIdentity? TiebreakerAt(VirtualMachine voter, VirtualMachine asker) =>
+        Ask(asker, voter, PollOf())!.News.Electorate!.Value.Voters is { WitnessVote: null } voters
+            ? voters.Tiebreaker?.Value
+            : null;
 
     private void Lose(params VirtualMachine[] machines)
     {

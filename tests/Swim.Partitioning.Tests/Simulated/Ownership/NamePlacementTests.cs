@@ -3,15 +3,13 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// <summary>Members that restart, share a name or have none move no keys between the others.</summary>
 public sealed class NamePlacementTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
-
     private readonly VirtualCluster _cluster = new();
 
     // Each placement that the first member has had, as the names or the endpoints by which its members are placed.
     private readonly List<string> _placements = [];
 
     [Fact]
-    public void A_restart_at_the_same_address_changes_no_placement()
+    public void A_restart_at_the_same_address_moves_no_other_keys()
     {
         var all = Form("a", "b", "c");
 
@@ -19,19 +17,19 @@ public sealed class NamePlacementTests
         {
             all[2].Start();
             _cluster.Run(1.2);
+            Assert.Equal("a b c", _placements[^1]);
         }
 
-        Assert.Equal(["a b c"], _placements);
+        Assert.Subset(new HashSet<string> { "a b c", "a b" }, _placements.ToHashSet());
     }
 
     [Fact]
     public void A_restart_at_a_new_address_changes_no_placement_and_the_keys_follow()
     {
         var all = Form("a", "b", "c");
-        var tracker = Follow(all[1]);
         all[2].Crash();
-        var moved = _cluster.Start(all[2].Options);
-        _cluster.Within(5, () => tracker().Any(member => member.Identity == moved.Identity));
+        var moved = Start(all[2].Options, all[0]);
+        _cluster.Within(5, () => Place(all[1]).Any(member => member.Identity == moved.Identity));
         _cluster.Run(30);
         Assert.Equal(["a b c"], _placements);
     }
@@ -40,16 +38,16 @@ public sealed class NamePlacementTests
     public void A_newcomer_owns_keys_only_under_its_name()
     {
         var all = Form("a", "b");
-        _cluster.Start(Named("c"), all[1]);
+        Start(Named("c"), all[1]);
         _cluster.Run(10);
         Assert.Equal(["a b", "a b c"], _placements);
     }
 
     [Fact]
-    public void A_newcomer_without_a_name_is_asked_for_its_traits_and_placed_by_its_endpoint()
+    public void A_newcomer_without_a_name_is_placed_by_its_endpoint()
     {
         var all = Form("a", "b");
-        _cluster.Start(null, all[1]);
+        Start(null, all[1]);
         _cluster.Within(1.5, () => _placements.Count == 2);
         _cluster.Run(10);
         Assert.Equal(["a b", "#3 a b"], _placements);
@@ -59,60 +57,13 @@ public sealed class NamePlacementTests
     public void Running_members_that_share_a_name_are_placed_by_their_endpoints()
     {
         var all = Form("a", "b");
-        var second = _cluster.Start(all[1].Options);
+        var second = Start(all[1].Options, all[0]);
         _cluster.Within(1.5, () => _placements.Count == 2);
         _cluster.Run(10);
         second.Stop();
         _cluster.Run(2);
         Assert.Equal(["a b", "#2 #3 a", "a b"], _placements);
         Assert.False(all[0].Member.Snapshot.GetMetadata(all[1].Identity).Traits!.HasNamesake);
-    }
-
-    [Fact]
-    public void Beside_the_second_release_a_shared_name_counts_as_it_does_there()
-    {
-        var all = Form("a", "b", "c");
-        all[1].Do(() => all[1].Member.Metadata.Traits = new(ReportsNamesakes: false));
-        all[1].Do(all[1].Member.Metadata.SayTraits);
-        _cluster.Run(2);
-        all[2].Crash();
-        _cluster.Start(all[2].Options);
-        _cluster.Run(30);
-        Assert.Equal(["a b c", "#3 #4 a b", "a b c"], _placements);
-    }
-
-    [Fact]
-    public void All_are_placed_by_their_endpoints_while_a_member_ignores_the_request_for_traits()
-    {
-        var all = _cluster.Form(
-            2,
-            prepare: one => one.Options = one.Options with { Name = $"m{one.Number}" }
-        );
-        var requests = 0;
-        var placed = Follow(all[0], () => requests++);
-        placed();
-        var old = _cluster.Start(null, all[0]);
-        Assert.InRange(_cluster.Within(10, () => Describe(placed()) != "m1 m2"), Timeout.TotalSeconds, 7);
-        Assert.Equal("#1 #2 #3", Describe(placed()));
-
-        old.Start();
-        _cluster.Run(1);
-        Assert.Equal("#1 #2 #3", Describe(placed()));
-        old.Stop();
-        _cluster.Run(1);
-        Assert.Equal("m1 m2", Describe(placed()));
-        Assert.Equal(1, requests);
-    }
-
-    [Fact]
-    public void A_member_that_joins_silent_ones_agrees_with_them_at_once()
-    {
-        var old = _cluster.Form(2);
-        var named = _cluster.Start(Named("new"), old[0]);
-        var placed = Follow(named, () => { });
-        placed();
-        _cluster.Within(1, () => _cluster.IsWhole);
-        Assert.Equal("#1 #2 #3", Describe(placed()));
     }
 
     [Fact]
@@ -139,42 +90,67 @@ public sealed class NamePlacementTests
                 slow.Process.Pause(4.5);
             }
         };
+        AddOwnership(slow);
         slow.Start();
         _cluster.Run(30);
         Assert.Equal(["a b", "a b c"], _placements);
     }
 
     [Fact]
-    public void A_member_that_only_answers_the_request_for_traits_gets_no_keys_by_weight()
+    public void A_joiner_agrees_with_the_others_beside_a_member_whose_metadata_is_late()
     {
-        var all = Form("a", "b");
-        var bystander = _cluster.Start(null, all[0]);
-        _cluster.Run(5);
-        var snapshot = all[0].Member.Snapshot;
-        Assert.NotNull(snapshot.GetMetadata(bystander.Identity).Traits);
-        Assert.Equal("#1 #2", Describe(new MemberChoice(MemberFilter.All, "weight").From(snapshot)));
+        var all = Form("a", "b", "c");
+        var late = _cluster.Add();
+        all[0].Hears(late);
+        var joiner = Start(Named("d"), all[0]);
+
+        _cluster.Within(2, () => Place(all[0]).Length == 4 && Place(joiner).Length == 4);
+
+        Assert.Contains(
+            joiner.Member.Snapshot.Members,
+            member => member.Identity.EndPoint.Equals(late.EndPoint)
+        );
+        Assert.Equal("a b c d", Describe(Place(joiner)));
+        Assert.Equal(Place(all[0]), Place(joiner));
     }
 
-    [Theory]
-    [InlineData(true, "#1 #2")]
-    [InlineData(false, "m1 m2")]
-    public void A_silent_member_that_owns_nothing_counts_only_without_the_second_release(
-        bool reportsNamesakes,
-        string placement
-    )
+    [Fact]
+    public void A_member_without_an_ownership_publishes_its_metadata_and_changes_no_placement()
     {
-        var all = _cluster.Form(
-            3,
-            prepare: one => one.Options = one.Options with { Name = one.Number < 3 ? $"m{one.Number}" : null }
-        );
-        all[1].Do(() => all[1].Member.Metadata.Traits = new(ReportsNamesakes: reportsNamesakes));
-        all[1].Do(all[1].Member.Metadata.SayTraits);
-        _cluster.Run(2);
-        var snapshot = all[0].Member.Snapshot;
-        var chosen = new MemberChoice(new MemberFilter { Names = ["m1", "m2"] }).From(snapshot);
-        Assert.Equal(
-            placement,
-            Describe(new NameTracker(Timeout, () => { }).Apply(chosen, snapshot, default))
+        var all = Form("a", "b");
+        var agent = _cluster.Start(null, all[0]);
+        _cluster.Run(10);
+
+        Assert.True(all[0].Member.Snapshot.HasMetadataOf(agent.Identity));
+        Assert.Equal(["a b"], _placements);
+    }
+
+    [Fact]
+    public void A_member_whose_tags_take_all_their_room_still_owns_keys()
+    {
+        var all = Form("a", "b");
+
+        // The longest tag that is accepted.
+        for (
+            var length = SharedItem.MaxLength;
+            Record.Exception(() => all[1].Tag(("routes", new string('x', length)))) is not null;
+            length--
+        ) { }
+
+        _cluster.Within(10, () => all[0].Member.Snapshot.GetMetadata(all[1].Identity).Tags.Count == 1);
+        Assert.Equal(["a b"], _placements);
+    }
+
+    private void AddOwnership(VirtualMachine machine) =>
+        machine.Attach = process => _cluster.After(0, () => process.Context.CountOwnership(hasBegun: true));
+
+    /// <summary>The members that the ownership of a member places now.</summary>
+    private static ChosenMember[] Place(VirtualMachine machine)
+    {
+        var snapshot = machine.Member.Snapshot;
+        return NamePlacement.Apply(
+            new MemberChoice(MemberFilter.All) { NeedsOwnership = true }.From(snapshot),
+            snapshot
         );
     }
 
@@ -192,16 +168,20 @@ public sealed class NamePlacementTests
     {
         var all = _cluster.Form(
             names.Length,
-            prepare: one => one.Options = one.Options with { Name = names[one.Number - 1] }
+            prepare: one =>
+            {
+                one.Options = one.Options with { Name = names[one.Number - 1] };
+                AddOwnership(one);
+            }
         );
-        var placed = Follow(all[0]);
+        _cluster.Within(2, () => Place(all[0]).Length == names.Length);
         all[0].Process.Told = _ => Record();
         Record();
         return all;
 
         void Record()
         {
-            var placement = Describe(placed());
+            var placement = Describe(Place(all[0]));
 
             if (_placements.LastOrDefault() != placement)
             {
@@ -210,21 +190,10 @@ public sealed class NamePlacementTests
         }
     }
 
-    /// <summary>Stands for the ownership of a member: follows its events, and returns a function that gives the placement now.</summary>
-    private Func<ChosenMember[]> Follow(VirtualMachine machine, Action? request = null)
+    private VirtualMachine Start(SwimNodeOptions? options, VirtualMachine seed)
     {
-        var tracker = new NameTracker(
-            Timeout,
-            request ?? (() => _cluster.After(0, () => machine.Do(machine.Member.Metadata.RequestTraits)))
-        );
-        machine.Process.Told = _ => Place();
-        return Place;
-
-        ChosenMember[] Place()
-        {
-            var snapshot = machine.Member.Snapshot;
-            var chosen = new MemberChoice(MemberFilter.All).From(snapshot);
-            return tracker.Apply(chosen, snapshot, TimeSpan.FromTicks(_cluster.Ticks));
-        }
+        var machine = _cluster.Add(options, seed);
+        AddOwnership(machine);
+        return machine.Start();
     }
 }

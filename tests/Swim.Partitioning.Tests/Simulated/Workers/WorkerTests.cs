@@ -218,25 +218,25 @@ public sealed class WorkerTests
     }
 
     [Fact]
-    public void A_member_without_tcp_runs_no_worker_and_says_why()
+    public void Members_without_tcp_run_all_workers()
     {
-        var member = _cluster.Form(1, Defaults with { Streams = false }, _workers.Prepare)[0];
-        _cluster.Run(30);
+        _cluster.Form(2, Defaults with { Streams = false }, _workers.Prepare);
 
-        Assert.Empty(_workers.History);
-        Assert.Contains("Turn the setting Streams on", member.Hint(SwimHintKind.WorkerTrouble)!.Text);
+        _cluster.Within(60, () => _workers.AreAllRunning);
     }
 
     [Fact]
-    [Trait("Tier", "Slow")]
-    public void A_member_whose_tags_leave_no_room_for_its_offer_gives_its_workers_up()
+    public void A_member_whose_tags_leave_no_room_for_its_workers_runs_none_and_says_why()
     {
-        var all = _workers.Form(3);
-        all[0].Tag(("routes", new string('x', SharedItem.MaxLength - 60)));
-        _cluster.Run(60);
+        var member = _cluster.Start();
+        member.Messages.Subscribe("orders");
+        _cluster.Run(1);
+        member.Tag(("routes", new string('x', SharedItem.MaxLength - 110)));
 
-        Assert.True(_workers.AreAllRunning);
-        Assert.Equal(0, _workers.CountAt(all[0]));
-        Assert.Contains("cannot run at this member", all[0].Hint(SwimHintKind.WorkerTrouble)!.Text);
+        _workers.Attach(member.Process);
+        _cluster.Run(30);
+
+        Assert.Empty(_workers.History);
+        Assert.Contains("cannot run at this member", member.Hint(SwimHintKind.WorkerTrouble)!.Text);
     }
 }

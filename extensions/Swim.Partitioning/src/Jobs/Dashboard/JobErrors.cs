@@ -61,7 +61,7 @@ internal sealed class JobErrors(ISwimCluster cluster, string name)
         };
     }
 
-    /// <summary>Asks a member for its stack traces. Returns none if the member is gone, is silent or runs an earlier release.</summary>
+    /// <summary>Asks a member for its stack traces. Returns none if the member is gone or silent.</summary>
     private async Task<FailureTrace[]> AskAsync(NodeIdentity member, CancellationToken stop)
     {
         if (member == cluster.Identity)

@@ -3,12 +3,11 @@ using System.IO.Hashing;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Swim.Host;
 
 namespace Swim.Partitioning;
 
 /// <summary>
-/// The compact report of a member whose jobs do not fit into a plain report. It carries only a fingerprint of the list of names and schedules, because that
+/// The report of a member's jobs. It carries only a fingerprint of the list of names and schedules, because that
 /// list seldom changes and is the same at all instances of a service. A reader that lacks the list asks for it.
 /// </summary>
 /// <param name="Fingerprint">The hash of the list.</param>
@@ -29,21 +28,8 @@ internal sealed record PackedJobs(
     // The most jobs that a list may have. The limit is well above the jobs that a member can have, so that a later release can allow more.
     private const int MaxListed = 65_536;
 
-    // The plain report of one job has more bytes than this.
-    private const int MinPlainBytes = 128;
-
-    /// <summary>Returns the plain report if that fits, because members of earlier releases read no other.</summary>
-    public static JsonNode? ReportOf(JobReport[] jobs)
-    {
-        var plain =
-            jobs.Length < ServedPage.MaxReportBytes / MinPlainBytes
-                ? JsonSerializer.SerializeToNode(jobs, JobJson.Default.JobReportArray)
-                : null;
-
-        return plain?.ToJsonString().Length <= ServedPage.MaxReportBytes
-            ? plain
-            : JsonSerializer.SerializeToNode(Of(jobs, hasList: false), JobJson.Default.PackedJobs);
-    }
+    public static JsonNode? ReportOf(JobReport[] jobs) =>
+        JsonSerializer.SerializeToNode(Of(jobs, hasList: false), JobJson.Default.PackedJobs);
 
     public static PackedJobs Of(JobReport[] jobs, bool hasList)
     {

@@ -36,7 +36,8 @@ internal sealed class ReportedJob
 /// <param name="fetch">Asks a member for its packed report with the list, and returns null if that fails.</param>
 internal sealed class ReportedJobs(Func<PageMember, Task<PackedJobs?>> fetch)
 {
-    private const int MaxLists = 16;
+    // Each program of a cluster has a list of its own, and two during its deployment.
+    private const int MaxLists = 256;
 
     // How long a page waits for the lists, within its limit of two seconds. A list that arrives later is kept for the next reader.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);

@@ -20,19 +20,16 @@ internal abstract record Election
 
         if (election is ByAge && lacksTag)
         {
-            return new None("It has no lease, and too many jobs with a Schedule for a tag of each");
+            return new None(
+                "It has RunOnEachSide, and this member has too many jobs with a Schedule for a tag of each"
+            );
         }
 
         var lacksName = !own.Offer.Subscriptions.ContainsKey(job.LeaseName);
 
         foreach (var member in election is ByLease && (lacksTag || lacksName) ? snapshot.Members : [])
         {
-            var other = snapshot.GetMetadata(member.Identity);
-
-            if (
-                job.NeedsNameAt(other)
-                || (lacksTag && !other.Offer.SpeaksChannels && other.Tags.ContainsKey(tag!))
-            )
+            if (job.NeedsNameAt(snapshot.GetMetadata(member.Identity)))
             {
                 return new Unseen(member.Identity);
             }
@@ -43,33 +40,21 @@ internal abstract record Election
 
     private static Election OfAnnouncement(JobIdentity job, bool hasLease, MemberMetadata own, JobView view)
     {
-        var snapshot = view.Snapshot;
         var isAnnounced = hasLease
             ? own.Offer.Subscriptions.ContainsKey(job.LeaseName)
             : own.Capabilities.Contains(job.TurnName);
 
         // If nothing prevents the announcement, it is about to appear in the metadata.
-        if (isAnnounced || view.Obstacle is not { } obstacle)
-        {
-            return hasLease ? new ByLease() : new ByAge(null);
-        }
-
-        // The others expect the oldest member to run jobs even if it has no offer, but they never expect such a member to be a leader.
-        var isOverlooked =
-            own.Offer.SpeaksChannels
-            || (
-                job.IsLeader
-                && snapshot.Members.Any(other => job.MayRunAt(snapshot.GetMetadata(other.Identity)))
-            );
-        return isOverlooked ? new None(obstacle) : new ByAge(obstacle);
+        return !isAnnounced && view.Obstacle is { } obstacle ? new None(obstacle)
+            : hasLease ? new ByLease()
+            : new ByAge();
     }
 
     /// <summary>The holder of the lease runs the job.</summary>
     public sealed record ByLease : Election;
 
-    /// <summary>The oldest member runs the job.</summary>
-    /// <param name="Obstacle">Why this member has no offer; null if it has announced that it takes no lease.</param>
-    public sealed record ByAge(string? Obstacle) : Election;
+    /// <summary>The oldest member runs the job, because the job has <see cref="ClusterJobOptions.RunOnEachSide"/>.</summary>
+    public sealed record ByAge : Election;
 
     /// <summary>R22.12: another member that has the job cannot see that this member has it too, so the job is left to that member.</summary>
     public sealed record Unseen(NodeIdentity By) : Election;

@@ -77,15 +77,7 @@ internal sealed class JobElection(
             Use(lease);
         }
 
-        if (
-            election is Election.ByAge { Obstacle: { } why }
-            && _election is not Election.ByAge
-            && !options.RunOnEachSide
-        )
-        {
-            JobLog.HasNoLease(logger, job.Name, why);
-        }
-        else if (election is Election.None { Obstacle: var obstacle })
+        if (election is Election.None { Obstacle: var obstacle })
         {
             var reason = $"this member cannot tell the others that it has the job. {obstacle.TrimEnd('.')}";
             Explain(reason, isStuck: true, isLogged: true);
@@ -125,13 +117,7 @@ internal sealed class JobElection(
         ];
         Candidates = candidates.Length;
         NoteNamesakes(candidates, snapshot);
-        var oldest = Oldest.Choose(
-            candidates,
-            Lease?.Candidates ?? [],
-            view,
-            _election!,
-            isRunning: phase == JobPhase.Running
-        );
+        var oldest = Oldest.Choose(candidates, view, _election!, isRunning: phase == JobPhase.Running);
         var lease = Lease?.Status;
 
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;

@@ -6,7 +6,7 @@ namespace Swim.Partitioning;
 
 /// <summary>
 /// R22.13: moves a job to the member with the highest rendezvous hash, so that jobs spread over the members. The election still goes by age, and only the
-/// holder acts on the hash, so members with other options or of earlier releases need not agree.
+/// holder acts on the hash, so members with other options need not agree.
 /// </summary>
 internal sealed class JobSpread(LeaseId id, ClusterJobOptions options, Lease lease, JobRuns runs)
 {

@@ -202,7 +202,7 @@ internal sealed class JobTurns
     public void CancelRun(JobView view, Action<RunNowReply> answered)
     {
         var refusal = IsHolder ? null : _election.Reason ?? "this member has not started";
-        _runs.CancelOnRequest(view, run => answered(new RunNowReply(refusal, run, AcknowledgesCancel: true)));
+        _runs.CancelOnRequest(view, run => answered(new RunNowReply(refusal, run)));
     }
 
     private bool TryLoseTurn()
@@ -268,7 +268,7 @@ internal sealed class JobTurns
         }
     }
 
-    /// <summary>Logs that a member other than the oldest holds the job, because programs from before leases may expect the job at the oldest member.</summary>
+    /// <summary>Logs that a member other than the oldest holds the job, because the first holder is the oldest and an operator may look for the job there.</summary>
     private void LogIfNotOldest()
     {
         if (IsHolder && !_job.IsLeader && _spread is null && _election.Lease?.IsOldest == false)

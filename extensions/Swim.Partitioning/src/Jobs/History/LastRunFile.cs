@@ -23,7 +23,7 @@ internal sealed class LastRunFile(string job, string path, ILogger logger) : ILa
         return saved;
     }
 
-    /// <summary>Writes the last run to the file. The schedule goes into the second line, which earlier releases neither write nor read.</summary>
+    /// <summary>Writes the last run to the file. The schedule goes into the second line.</summary>
     public bool TrySave(RunMark lastRun, AppliedSchedule? schedule) =>
         _isOfOtherKind
         || Try(() =>

@@ -23,15 +23,12 @@ internal sealed record AppliedSchedule(string Text, DateTimeOffset? Since)
 /// <param name="Runs">The recent runs, the latest last.</param>
 internal sealed record JobState(AppliedSchedule? Schedule, JobRunRecord[] Runs)
 {
-    public static string KeyOf(string job) => $"run/{job}";
-
-    /// <summary>Returns the key that replaces <see cref="KeyOf"/> once the application has stored a value of its own under that key.</summary>
-    public static string ReservedKeyOf(string job) =>
-        $"{SharedItem.ReservedPrefix}run/{JobIdentity.HashOf(job)}";
+    public static string KeyOf(string job) => $"{SharedItem.ReservedPrefix}run/{JobIdentity.HashOf(job)}";
 
     /// <summary>The bytes of a job's state, under whichever key it has.</summary>
     public static ReadOnlyMemory<byte> BytesIn(SwimSnapshot<NodeIdentity> snapshot, string job) =>
-        snapshot.TryGetState(ReservedKeyOf(job), out var bytes) || snapshot.TryGetState(KeyOf(job), out bytes)
+        snapshot.TryGetState(KeyOf(job), out var bytes)
+        || snapshot.TryGetState(PlainKeys.OfHistory(job), out bytes)
             ? bytes
             : default;
 
@@ -54,7 +51,6 @@ internal sealed class RunHistory(IJobEffects effects)
     // The least time between two writes of the state, because each write reaches all members and a job may run every second.
     private static readonly TimeSpan WriteInterval = TimeSpan.FromSeconds(2);
 
-    private readonly YieldingKey _key = new(JobState.IsState, maxRestorations: int.MaxValue, effects);
     private ReadOnlyMemory<byte> _seen;
     private List<JobRunRecord> _runs = [];
     private TimeSpan _writeAt;
@@ -68,12 +64,16 @@ internal sealed class RunHistory(IJobEffects effects)
 
     public void Read(SwimSnapshot<NodeIdentity> snapshot, string keyName)
     {
-        _key.Read(snapshot, JobState.KeyOf(keyName), JobState.ReservedKeyOf(keyName));
         var bytes = JobState.BytesIn(snapshot, keyName);
 
         if (bytes.Span.SequenceEqual(_seen.Span))
         {
             return;
+        }
+
+        if (snapshot.TryGetState(JobState.KeyOf(keyName), out _))
+        {
+            effects.RemovePlain(snapshot, PlainKeys.OfHistory(keyName), JobState.IsState);
         }
 
         _seen = bytes;
@@ -107,9 +107,8 @@ internal sealed class RunHistory(IJobEffects effects)
             _writeAt = elapsed + WriteInterval;
             var state = new JobState(Schedule, [.. _runs]);
             effects.Publish(
-                _key.HasMoved ? JobState.ReservedKeyOf(keyName) : JobState.KeyOf(keyName),
-                JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState),
-                JobState.IsState
+                JobState.KeyOf(keyName),
+                JsonSerializer.SerializeToUtf8Bytes(state, JobJson.Default.JobState)
             );
         }
 
@@ -142,14 +141,17 @@ internal sealed class RunHistory(IJobEffects effects)
 /// <param name="Name">The name of the job.</param>
 /// <param name="Kind">If the caller has the job too, its <see cref="JobIdentity.Kind"/>.</param>
 /// <param name="Runs">Whether the member is to run it, and not only to say whether it could.</param>
-/// <param name="Cancels">Whether the member is to cancel its run. Members of earlier releases ignore that, and say whether they could run it.</param>
+/// <param name="Cancels">Whether the member is to cancel its run.</param>
 internal sealed record RunNowRequest(string Name, string? Kind, bool Runs, bool Cancels = false);
 
 /// <summary>The answer to a <see cref="RunNowRequest"/>, from a member that has the job.</summary>
 /// <param name="Refusal">Why it cannot run the job; null if it can.</param>
 /// <param name="Run">The run, if it was asked for one or has cancelled one.</param>
-/// <param name="AcknowledgesCancel">Whether it has understood <see cref="RunNowRequest.Cancels"/>.</param>
-internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run, bool AcknowledgesCancel = false);
+internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run)
+{
+    /// <summary>Is only written. The previous release reports an error for a cancellation whose reply lacks this field.</summary>
+    public bool AcknowledgesCancel { get; } = true;
+}
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

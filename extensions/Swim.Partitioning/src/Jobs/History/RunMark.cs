@@ -9,15 +9,15 @@ namespace Swim.Partitioning;
 internal sealed record RunMark(DateTimeOffset Time, bool HasRun)
 {
     /// <summary>The key of the state that has the mark of a job.</summary>
-    public static string KeyOf(string job) => $"job/{job}";
+    public static string KeyOf(string job) => $"{SharedItem.ReservedPrefix}job/{JobIdentity.HashOf(job)}";
 
-    /// <summary>The key that takes the place of <see cref="KeyOf"/> once the application has used that for a value of its own.</summary>
-    public static string ReservedKeyOf(string job) =>
-        $"{SharedItem.ReservedPrefix}job/{JobIdentity.HashOf(job)}";
+    /// <summary>Returns the mark under a key, or null if the key has none.</summary>
+    public static RunMark? At(SwimSnapshot<NodeIdentity> snapshot, string key) =>
+        snapshot.TryGetState(key, out var state) ? Read(state) : null;
 
     public static bool IsMark(ReadOnlyMemory<byte> state) => Read(state) is not null;
 
-    public static RunMark? Read(ReadOnlyMemory<byte> state) => Parse(Encoding.UTF8.GetString(state.Span));
+    private static RunMark? Read(ReadOnlyMemory<byte> state) => Parse(Encoding.UTF8.GetString(state.Span));
 
     public static RunMark? Parse(string? text) =>
         text?.Trim().Split(' ') is [("ran" or "since") and var word, var time]

@@ -26,26 +26,15 @@ internal static class CancelRun
         {
             answers.Add(await answered.WaitAsync(stop).ConfigureAwait(false));
 
-            if (answers[^1].Reply is { AcknowledgesCancel: true, Run: { } run })
+            if (answers[^1].Reply is { Run: { } run })
             {
                 return run;
             }
         }
 
-        if (answers.Exists(one => one.Reply is { AcknowledgesCancel: true, Refusal: null }))
+        if (answers.Exists(one => one.Reply is { Refusal: null }))
         {
             return null;
-        }
-
-        var earlier = answers
-            .Where(one => one.Reply is { AcknowledgesCancel: false })
-            .MaxBy(one => one.Reply!.Refusal is null);
-
-        if (earlier is not null)
-        {
-            throw new InvalidOperationException(
-                $"The job {name} may be running at {PageMember.Of(cluster.Snapshot, earlier.Member)}, whose release cannot cancel a run. Upgrade or restart that member."
-            );
         }
 
         return answers.Find(one => one.Failure is not null) is { } silent ? throw silent.Failure!
@@ -62,17 +51,13 @@ internal static class CancelRun
     {
         try
         {
-            return new(
-                member,
-                await calls.AskAsync(member, request, AskTimeout, stop).ConfigureAwait(false),
-                null
-            );
+            return new(await calls.AskAsync(member, request, AskTimeout, stop).ConfigureAwait(false), null);
         }
         catch (SwimMessageException exception)
         {
-            return new(member, null, exception);
+            return new(null, exception);
         }
     }
 
-    private sealed record Answer(NodeIdentity Member, RunNowReply? Reply, SwimMessageException? Failure);
+    private sealed record Answer(RunNowReply? Reply, SwimMessageException? Failure);
 }

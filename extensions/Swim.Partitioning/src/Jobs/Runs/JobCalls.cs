@@ -28,7 +28,6 @@ internal sealed class JobCalls(ISwimCluster cluster, MemberJobs jobs, string nam
         [
             snapshot.Identity,
             .. from member in snapshot.Members
-            where jobs.HasPort
             where MemberJobs.AreAt(snapshot.GetMetadata(member.Identity))
             select member.Identity,
         ];
@@ -69,11 +68,6 @@ internal sealed class JobCalls(ISwimCluster cluster, MemberJobs jobs, string nam
     public ArgumentException NoSuchJob()
     {
         var advice = AdviceFor([.. from one in jobs.Runners where !one.Job.IsLeader select one.Job.Name]);
-
-        return new ArgumentException(
-            !jobs.HasPort
-                ? $"This member has no job named '{name}', and cannot ask the others. Turn Streams on, or ask at the member that runs it."
-                : $"No member has a job named '{name}'. {advice}."
-        );
+        return new ArgumentException($"No member has a job named '{name}'. {advice}.");
     }
 }

@@ -28,7 +28,9 @@ internal sealed class ScheduledRuns(
     private static readonly TimeSpan UsualJoinTime = TimeSpan.FromSeconds(30);
 
     private readonly SteadyTime _time = new(MaxSkew);
-    private readonly SharedLastRun _shared = new(effects);
+
+    // Where the last run is read from in this step.
+    private (SwimSnapshot<NodeIdentity> Snapshot, string KeyName) _state;
     private RunMark? _known;
     private RunMark? _reported;
 
@@ -56,7 +58,7 @@ internal sealed class ScheduledRuns(
     public void Remember(JobView view, string keyName, string? reported)
     {
         _time.Advance(view.Now, view.Elapsed);
-        _shared.Read(view, keyName);
+        _state = (view.Snapshot, keyName);
         _startedAt ??= _time.Now;
         FollowHolder(RunMark.Parse(reported));
         Merge(_ended, _time.Now);
@@ -129,8 +131,8 @@ internal sealed class ScheduledRuns(
     }
 
     /// <summary>
-    /// Skips all scheduled times until now, by letting the schedule apply anew from now. The skip reaches the last-run file and the other members, also those
-    /// of earlier releases, and does not count as a success.
+    /// Skips all scheduled times until now, by letting the schedule apply anew from now. The skip reaches the last-run file and the other members, and
+    /// does not count as a success.
     /// </summary>
     public void Skip(TimeSpan elapsed, DateTimeOffset clock)
     {
@@ -214,8 +216,10 @@ internal sealed class ScheduledRuns(
     /// <summary>Brings the cluster and the file up to the latest run that either has, or to <paramref name="own"/>.</summary>
     private void Merge(RunMark? own, DateTimeOffset now)
     {
-        var shared = _shared.Current;
-        _known = new[] { shared, _shared.Other, _known, _reported, saved, own }
+        var (snapshot, keyName) = _state;
+        var (key, plainKey) = (RunMark.KeyOf(keyName), PlainKeys.OfLastRun(keyName));
+        var shared = RunMark.At(snapshot, key);
+        _known = new[] { shared, RunMark.At(snapshot, plainKey), _known, _reported, saved, own }
             .Where(lastRun => lastRun is not null && IsPlausible(lastRun.Time, now))
             .MaxBy(lastRun => (lastRun!.HasRun, lastRun.Time));
 
@@ -228,10 +232,7 @@ internal sealed class ScheduledRuns(
 
         // A last run that the lease has just reported is not written here, because the member that ran it writes it.
         var isOnItsWay =
-            _known == _reported
-            && now - _known.Time < UsualSkew
-            && !(shared?.Time > _known.Time)
-            && !_shared.IsMoving;
+            _known == _reported && now - _known.Time < UsualSkew && !(shared?.Time > _known.Time);
 
         // Only a real run replaces a last run that is too far ahead, because this member's clock may be the wrong one.
         if (
@@ -240,7 +241,11 @@ internal sealed class ScheduledRuns(
             && (own is not null || shared is not { HasRun: true } || _known.Time > shared.Time)
         )
         {
-            effects.Share(_shared.Key, _known, isOwn: own is not null);
+            effects.Share(key, _known, isOwn: own is not null);
+        }
+        else if (_known == shared)
+        {
+            effects.RemovePlain(snapshot, plainKey, RunMark.IsMark);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.FSharp.Core;
 using Swim.Core.Leases;
 using Swim.Host;
@@ -23,7 +22,6 @@ internal interface ILeaseSteps
 /// A renewal that was granted <i>stands</i>: each later exchange repeats it without naming it, and neither member takes a step for that.
 /// <see cref="Outgoing"/> has the rules for what stands and since when. This class only decides when to call, and what a call has room for.
 /// </para>
-/// <para>A member that has no exchange gets a call for each request, and none of its renewals stands.</para>
 /// </summary>
 internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, ILeaseSteps keeper)
 {
@@ -41,7 +39,7 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
     private readonly Queue<Renewal> _due = [];
     private readonly List<Renewal> _later = [];
     private OutgoingRenewals<LeaseId, Renewal> _outgoing = Outgoing.empty<LeaseId, Renewal>();
-    private MemberOffer _offer = MemberOffer.None;
+    private bool _lacksTopic;
     private AwakeTime _calledAt = AwakeTime.LongAgo;
     private bool _isCalling;
     private bool _hasFailed;
@@ -58,8 +56,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     public bool IsIdle => !_isCalling && _asks.Count + _outgoing.Renewals.Count + Promises == 0;
 
-    /// <summary>Keeps the last known capabilities of a member that has withdrawn its offer because its metadata is full.</summary>
-    public void UpdateOffer(MemberOffer offer) => _offer = offer.SpeaksChannels ? offer : _offer;
+    /// <summary>Notes whether the other member's offer shows that it takes no calls about leases. A member whose offer has not arrived is called.</summary>
+    public void UpdateOffer(MemberOffer offer) =>
+        _lacksTopic = offer.SpeaksChannels && !offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
 
     public void Ask(KeptLease lease, Request<NodeIdentity> request, Ticket ticket)
     {
@@ -104,9 +103,9 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
 
     public void Flush()
     {
-        if (LeaseLists.ReadsOnlyNames(_offer))
+        if (_lacksTopic)
         {
-            CallForEach();
+            FailWithoutCall();
         }
         else if (!_isCalling && (_wantsCall || _asks.Count + _due.Count > 0))
         {
@@ -236,59 +235,15 @@ internal sealed class LeaseLink(NodeIdentity peer, IExtensionEffects effects, IL
         }
     }
 
-    private void CallForEach()
+    /// <summary>Fails all requests at once, so that a member without leases delays no poll.</summary>
+    private void FailWithoutCall()
     {
         var items = DequeueItems(int.MaxValue);
-        var isContact = _wantsCall && _outgoing.Renewals.Count + items.Count == 0;
 
-        // The withdrawals are dropped, because no renewal stands at a member without an exchange.
+        // The withdrawals are dropped, because no renewal stands at such a member.
         _outgoing = Outgoing.send(_outgoing, []);
         _wantsCall = false;
-        items.ForEach(CallFor);
-
-        // Send an empty request, because even its refusal shows that the member's process runs.
-        if (
-            isContact
-            && _offer.Subscriptions.Keys.FirstOrDefault(name => LeaseId.Parse(name) is not null) is { } any
-        )
-        {
-            Call(any, [], _ => { });
-        }
-    }
-
-    private void CallFor(Item item)
-    {
-        var name = item.Lease.Id.Name;
-        var sentAt = effects.HolderNow;
-
-        if (_offer.Subscriptions.ContainsKey(name))
-        {
-            var request = JsonSerializer.SerializeToUtf8Bytes(
-                item.Request.ToJson(),
-                LeaseJson.Default.LeaseRequest
-            );
-            Call(name, request, reply => Deliver(item, reply, sentAt));
-        }
-        else
-        {
-            Deliver(item, reply: null, sentAt);
-        }
-    }
-
-    private void Call(string name, byte[] request, Action<Reply<NodeIdentity>?> ended)
-    {
-        _calledAt = effects.AwakeNow;
-        var call = new TopicMessage(RecordKind.Call, peer, request) { Name = name, Timeout = CallTimeout };
-        effects.Topic.Transmit(call, effects.Post, Ended);
-
-        void Ended(CallEnd end)
-        {
-            var reply = end.Reply is { } bytes
-                ? LeaseJson.Read(bytes.Span, LeaseJson.Default.LeaseReply)
-                : null;
-            keeper.CatchUp(mayHaveNews: end.Failure is not null);
-            ended(reply?.News.IsInBounds() == true ? reply.ToStep() : null);
-        }
+        items.ForEach(item => Deliver(item, reply: null, sentAt: default));
     }
 
     private abstract record Item(KeptLease Lease, Request<NodeIdentity> Request);

@@ -23,12 +23,8 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     private LeaseId[] _shown = [];
     private ulong _digest;
 
-    /// <summary>Whether this member's offer is outdated, because the leases have changed or another member needs a lease's name.</summary>
+    /// <summary>Whether this member's offer is outdated, because the leases have changed.</summary>
     public bool HasNews { get; private set; }
-
-    /// <summary>Whether a member knows this member's leases only by the names in its offer.</summary>
-    public static bool ReadsOnlyNames(MemberOffer offer) =>
-        offer.SpeaksChannels && !offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
 
     /// <param name="isNamed">Whether the offer is to include the lease's name if there is room.</param>
     public void Add(LeaseId lease, bool isNamed)
@@ -61,7 +57,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     public byte[] Encode() => ExchangeCodec.WriteList(_announced);
 
     /// <summary>
-    /// Puts the digest into the offer, and the lease names for members of earlier releases. The names of leases that such a member has come first.
+    /// Puts the digest into the offer, and the names of as many leases as fit. A name that the offer already has stays.
     /// </summary>
     /// <exception cref="SwimMessageException">It is the first call, and the offer has no room.</exception>
     public void Announce()
@@ -69,16 +65,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         HasNews = false;
         _announced = [.. _own];
         _digest = DigestOf(_own);
-        var needed = _others.Values.SelectMany(other => other.Needed);
-        _shown =
-        [
-            .. needed
-                .Concat(_shown)
-                .Concat(_named)
-                .Where(_named.Contains)
-                .Distinct()
-                .Take(MessagingOptions.MaxNames),
-        ];
+        _shown = [.. _shown.Concat(_named).Where(_named.Contains).Distinct().Take(MessagingOptions.MaxNames)];
         effects.Topic.AdvertiseAliases(
             $"{DigestPrefix}{_digest:x16}",
             Array.ConvertAll(_shown, lease => lease.Name)
@@ -103,9 +90,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
 
             if (!ReferenceEquals(known?.Offer, offer))
             {
-                var next = Read(offer, known);
-                _others[member] = next;
-                HasNews |= !next.Needed.SequenceEqual(known?.Needed ?? []);
+                _others[member] = Read(offer, known);
             }
         }
 
@@ -179,7 +164,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
             : digest == _digest ? _announced
             : digest == known?.Digest ? known.Leases
             : null;
-        return new OtherList(offer, digest, ReadsOnlyNames(offer) ? [.. named] : []) { Leases = leases };
+        return new OtherList(offer, digest) { Leases = leases };
     }
 
     /// <summary>
@@ -202,8 +187,7 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
 
     /// <summary>What is known about one offer of another member.</summary>
     /// <param name="Digest">The digest in the offer; null if the offer has none.</param>
-    /// <param name="Needed">The leases whose names this member must show, because the other member reads only names.</param>
-    private sealed record OtherList(MemberOffer Offer, ulong? Digest, LeaseId[] Needed)
+    private sealed record OtherList(MemberOffer Offer, ulong? Digest)
     {
         /// <summary>Null until the list has arrived.</summary>
         public HashSet<LeaseId>? Leases { get; set; }

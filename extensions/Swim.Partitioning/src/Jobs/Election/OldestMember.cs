@@ -3,8 +3,8 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>
-/// R22.7: elects the oldest member to run a job. Members without a lease, such as those of earlier releases, use this election, and the holder of a lease
-/// yields to them. A member's offer is the list of capabilities in its metadata, which the earliest releases lack.
+/// R22.7: elects the oldest member to run a job with <see cref="ClusterJobOptions.RunOnEachSide"/>. The holder of a lease yields to such a member, so that a
+/// deployment can change that option.
 /// </summary>
 internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
 {
@@ -32,28 +32,19 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     /// <summary>
     /// Returns the oldest member that may run the job. Returns this member instead if the oldest member leaves the job to the holder of the lease.
     /// </summary>
-    public NodeIdentity Choose(
-        NodeIdentity[] candidates,
-        NodeIdentity[] withLease,
-        JobView view,
-        Election election,
-        bool isRunning
-    )
+    public NodeIdentity Choose(NodeIdentity[] candidates, JobView view, Election election, bool isRunning)
     {
         var snapshot = view.Snapshot;
         var self = snapshot.Identity;
         var oldest = Oldest(
-            Array.FindAll(candidates, member => member == self || MayRunAt(member, snapshot, election)),
+            Array.FindAll(candidates, member => member == self || MayRunAt(member, view, election)),
             snapshot
         );
 
         if (
             election is Election.ByLease
             && candidates.Contains(self)
-            && (
-                !job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest))
-                || YieldsToHidden(oldest, withLease, snapshot)
-            )
+            && !job.RunsWithoutLeaseAt(snapshot.GetMetadata(oldest))
         )
         {
             oldest = self;
@@ -72,34 +63,16 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     public void WaitForOthers(JobView view) => OthersEndAt = view.Elapsed + options.SettleTime;
 
     /// <summary>
-    /// Whether a member without an offer yields to an older member with a lease. It reads no lease names, so it yields even if the older member's offer lacks
-    /// the name.
+    /// Whether a member may have the job. A member without a lease also counts those whose metadata is missing until its first sync has ended, and all
+    /// members if its wire protocol carries no offers.
     /// </summary>
-    private bool YieldsToHidden(
-        NodeIdentity member,
-        NodeIdentity[] withLease,
-        SwimSnapshot<NodeIdentity> snapshot
-    ) =>
-        !snapshot.GetMetadata(member).Offer.SpeaksChannels
-        && Oldest(
-            [member, .. withLease.Where(other => options.Filter.Matches(snapshot.GetMetadata(other)))],
-            snapshot
-        ) != member;
+    private bool MayRunAt(NodeIdentity member, JobView view, Election election) =>
+        job.MayRunAt(view.Snapshot.GetMetadata(member))
+        || !view.Member.HasChannels
+        || (election is Election.ByAge && view.Member.AwaitsSync && !view.Snapshot.HasMetadataOf(member));
 
     /// <summary>
-    /// Whether a member may have the job. If this member has no offer, each other member without an offer counts, because such members cannot announce a
-    /// leader.
-    /// </summary>
-    private bool MayRunAt(NodeIdentity member, SwimSnapshot<NodeIdentity> snapshot, Election election)
-    {
-        var metadata = snapshot.GetMetadata(member);
-        return job.MayRunAt(metadata)
-            || (election is Election.ByAge { Obstacle: not null } && !metadata.Offer.SpeaksChannels);
-    }
-
-    /// <summary>
-    /// Delays the next run if an older member may have run the job without a lease. A member whose offer has only arrived late, or that has gone before its
-    /// offer arrived, has not run the job. A member that had no offer for the whole settle time may have.
+    /// Delays the next run if an older member may have run the job without a lease.
     /// </summary>
     private void NoteOldestWithoutLease(NodeIdentity? oldest, JobView view, Election election)
     {
@@ -130,31 +103,24 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
         }
 
         var lost = snapshot.UnconfirmedDowns.Where(other =>
-            options.Filter.Matches(snapshot.GetMetadata(other)) && !snapshot.IsRemoved(other)
+            options.Filter.Matches(snapshot.GetMetadata(other))
+            && (job.MayRunAt(snapshot.GetMetadata(other)) || !snapshot.HasMetadataOf(other))
+            && !snapshot.IsRemoved(other)
         );
         return Oldest([.. lost, snapshot.Identity], snapshot) != snapshot.Identity;
     }
 
     /// <summary>
     /// Returns the oldest candidate by generation, which is the start time of a process. Of equal candidates the first wins. A newcomer whose clock is behind
-    /// reports a corrected rank. The ranks are ignored if they choose a member of the first release, because that member does not read them and would not take
-    /// the job over.
+    /// reports a corrected rank.
     /// </summary>
-    private static NodeIdentity Oldest(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
-    {
-        if (candidates.Length == 0)
-        {
-            return default;
-        }
-
-        var byRank = candidates.MinBy(member =>
-            (
-                Math.Max(member.Generation, snapshot.GetMetadata(member).Traits?.RankedAs ?? 0),
-                member.Generation
-            )
-        );
-        return snapshot.GetMetadata(byRank).Traits is not null
-            ? byRank
-            : candidates.MinBy(member => member.Generation);
-    }
+    private static NodeIdentity Oldest(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot) =>
+        candidates.Length == 0
+            ? default
+            : candidates.MinBy(member =>
+                (
+                    Math.Max(member.Generation, snapshot.GetMetadata(member).Traits?.RankedAs ?? 0),
+                    member.Generation
+                )
+            );
 }
