@@ -36,7 +36,6 @@ module Report =
             let milliseconds (name: string) (duration: TimeSpan) =
                 writer.WriteNumber(name, Math.Round(duration.TotalMilliseconds, 1))
 
-            writer.WriteStartObject()
             writer.WriteBoolean("ok", outcome.Ok)
             writer.WriteNumber("nodes", outcome.Nodes)
 

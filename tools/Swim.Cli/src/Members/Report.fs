@@ -108,7 +108,6 @@ module internal Report =
     /// The same as one JSON object in one line.
     let json (members: (MemberView * JsonElement) list) : string =
         JsonText.ofObject (fun writer ->
-
             for status in [ "alive"; "suspect"; "down"; "left" ] do
                 writer.WriteNumber(status, count status members)
 
