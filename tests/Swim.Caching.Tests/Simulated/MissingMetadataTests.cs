@@ -13,7 +13,7 @@ public sealed class MissingMetadataTests : CacheTest
     [InlineData(3, 20)]
     public void R21_4_A_member_without_metadata_does_not_prolong_the_wait(int instances, double age)
     {
-        var plain = Cluster.Start(null, [.. Form(instances).Select(one => one.Machine)]);
+        var plain = Cluster.Start(null, [.. Form(instances).Select(one => one.Machine)]).HideMetadata();
         Cluster.Run(age);
         Cluster.Network.HasStreams = false;
         var newcomer = StartBeside(plain);
@@ -27,7 +27,7 @@ public sealed class MissingMetadataTests : CacheTest
     [Fact]
     public void R21_4_A_sync_ends_the_wait_without_an_equal_digest()
     {
-        var plain = Cluster.Start(null, Form(1)[0].Machine);
+        var plain = Cluster.Start(null, Form(1)[0].Machine).HideMetadata();
         Cluster.Run(20);
         Cluster.Network.HasStreams = false;
         var newcomer = StartBeside(plain);
@@ -41,7 +41,7 @@ public sealed class MissingMetadataTests : CacheTest
     [Fact]
     public void R21_4_An_equal_digest_ends_the_wait_without_a_sync()
     {
-        var plain = Cluster.Start();
+        var plain = Cluster.Start().HideMetadata();
         Cluster.Run(20);
         Cluster.Network.HasStreams = false;
         var newcomer = StartBeside(plain);
@@ -74,7 +74,7 @@ public sealed class MissingMetadataTests : CacheTest
         {
             Config = VirtualCluster.Defaults.Config with { Syncs = false },
         };
-        var plain = Cluster.Start(mute);
+        var plain = Cluster.Start(mute).HideMetadata();
         var newcomer = StartBeside(plain);
 
         Read(31);

@@ -208,6 +208,13 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
 
     public void SetState(string key, params byte[] value) => Do(() => Member.Writes.SetState(key, value));
 
+    /// <summary>Replaces the member's metadata with bytes that no member can read, so that the others see a member whose metadata has not arrived.</summary>
+    public VirtualMachine HideMetadata()
+    {
+        Do(() => Member.Instance.SetMetadata(new byte[] { 0 }, Member.Runtime));
+        return this;
+    }
+
     public void Tag(params (string, string)[] tags) => Do(() => Member.Metadata.SetTags(tags.ToDictionary()));
 
     public void Remove(VirtualMachine other) => Do(() => Parts.Removed.Remove($"{other.EndPoint}"));

@@ -253,7 +253,7 @@ public sealed class HubTests
     public void A_newcomer_whose_only_peer_does_not_answer_waits_for_the_offer_of_another_member()
     {
         var common = new VirtualHub(_cluster.Add());
-        var other = _cluster.Start(null, common.Machine);
+        var other = _cluster.Start(null, common.Machine).HideMetadata();
         _cluster.Run(3);
         common.Process.Scheduler.StallsWorkers = true;
         var newcomer = new VirtualHub(_cluster.Add(null, common.Machine));

@@ -3,8 +3,8 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// R21.4: says whether a member that has joined may still lack the metadata of others. The member's own table cannot tell, because a member without a name,
-/// tags or a job sends none. The doubt lasts beyond a join that was given up, until a packet shows that this member knows all that an informed member knows.
+/// R21.4: says whether a member that has joined may still lack the metadata of others. The member's own table cannot tell, because a member of the previous
+/// release without a name, tags or a job sends none. The doubt lasts beyond a join that was given up, until a packet shows that this member knows all that an informed member knows.
 /// </summary>
 internal sealed class MetadataDoubt(HostedMember member)
 {
