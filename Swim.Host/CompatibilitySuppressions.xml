@@ -1,0 +1,25 @@
+﻿<?xml version="1.0" encoding="utf-8"?>
+<!-- https://learn.microsoft.com/dotnet/fundamentals/package-validation/diagnostic-ids -->
+<Suppressions xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xmlns:xsd="http://www.w3.org/2001/XMLSchema">
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Swim.Host.DnsSeedProvider</Target>
+    <Left>lib/net10.0/Swim.Host.dll</Left>
+    <Right>lib/net10.0/Swim.Host.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Swim.Host.StaticSeedProvider</Target>
+    <Left>lib/net10.0/Swim.Host.dll</Left>
+    <Right>lib/net10.0/Swim.Host.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0001</DiagnosticId>
+    <Target>T:Swim.Host.SwimCallbackJsonConverter`1</Target>
+    <Left>lib/net10.0/Swim.Host.dll</Left>
+    <Right>lib/net10.0/Swim.Host.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+</Suppressions>
