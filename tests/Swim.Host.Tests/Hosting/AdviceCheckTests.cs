@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>A check that is only advice is logged, and gives no hint, so that a deployment that has passed before still does.</summary>
 public sealed class AdviceCheckTests

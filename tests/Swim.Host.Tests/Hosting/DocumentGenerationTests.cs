@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Reflection.Emit;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>The build of a web project can start the application in Production, to write its OpenAPI document.</summary>
 [Collection(nameof(Alone))]

@@ -1,6 +1,6 @@
 using Swim.Foca;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>A service that stops lets the others know before it does.</summary>
 public sealed class DrainTests

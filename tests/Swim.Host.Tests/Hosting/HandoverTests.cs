@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>R17.7 and R17.8 in hosts, and on real sockets.</summary>
 public sealed class HandoverTests : NodeTests

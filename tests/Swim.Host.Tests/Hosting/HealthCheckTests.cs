@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>What a service's health says of its place in the cluster.</summary>
 public sealed class HealthCheckTests

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>A service becomes a member by one line, as with everything else in .NET.</summary>
 public sealed class HostingTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>When a member starts and stops, beside the other parts of a service.</summary>
 public sealed class LifetimeTests

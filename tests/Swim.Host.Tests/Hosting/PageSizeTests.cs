@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>A page that another member asks for must be valid JSON, and fit into one reply.</summary>
 public sealed class PageSizeTests

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>Each risk that does not prevent startup gets one warning and one hint, and a correct deployment gets none.</summary>
 public sealed partial class ProductionCheckTests

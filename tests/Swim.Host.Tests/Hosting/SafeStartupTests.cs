@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using static Swim.Host.Tests.Support.ConfiguredHost;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>In Development, everything works on loopback without settings. Anywhere else, a service needs seeds and a key.</summary>
 public sealed partial class SafeStartupTests

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Swim.Foca;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>The calls that a service makes through the interfaces of its container reach its member.</summary>
 public sealed partial class ServiceCallTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>The builder, the health check, and the smaller parts of the hosted service.</summary>
 public sealed class ServicePartTests : NodeTests

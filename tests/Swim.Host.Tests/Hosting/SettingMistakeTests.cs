@@ -1,6 +1,6 @@
 using static Swim.Host.Tests.Support.ConfiguredHost;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>A name that is unknown, and a value that is unreadable or ambiguous, prevent startup with what to write.</summary>
 public sealed class SettingMistakeTests : IDisposable

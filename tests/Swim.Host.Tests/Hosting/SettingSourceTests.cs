@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using static Swim.Host.Tests.Support.ConfiguredHost;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>A later source of the configuration replaces a setting, so that nothing of development stays valid in production.</summary>
 public sealed class SettingSourceTests

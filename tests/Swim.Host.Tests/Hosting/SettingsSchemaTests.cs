@@ -5,7 +5,7 @@ using System.Xml.Linq;
 using Json.Schema;
 using Microsoft.Extensions.Configuration;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>The JSON schema of the settings says what the binder does and what the page says.</summary>
 public sealed class SettingsSchemaTests

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
 
-namespace Swim.Host.Tests.Hosting;
+namespace Swim.Host.Tests;
 
 /// <summary>Settings as people type them are understood.</summary>
 public sealed class SettingsTests

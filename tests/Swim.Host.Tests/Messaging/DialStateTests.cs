@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 /// <summary>
 /// R20.2 and R20.14: the transitions and invariants of a channel's dials, trials and warnings, without a messenger. A trial is a second connection that is

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 /// <summary>R20.11 with real sockets: which failures show that a process has ended.</summary>
 [Collection(nameof(Alone))] // The check of a port has one second, and another test could take a port that has been closed.

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 /// <summary>Handlers that a service registers, and what its telemetry shows of them.</summary>
 public sealed class HandlerTests : IAsyncDisposable

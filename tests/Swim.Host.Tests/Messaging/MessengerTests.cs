@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 internal sealed record Order(int Id, string Item);
 

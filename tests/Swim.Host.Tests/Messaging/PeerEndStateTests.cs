@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 /// <summary>R20.11: the transitions and invariants of the evidence that a peer's process has ended, without a messenger.</summary>
 public sealed class PeerEndStateTests

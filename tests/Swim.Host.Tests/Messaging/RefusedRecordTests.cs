@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 /// <summary>R20.2 and R20.3: a well-formed record that contradicts the state of its channel closes the connection.</summary>
 public sealed class RefusedRecordTests : ChannelTest

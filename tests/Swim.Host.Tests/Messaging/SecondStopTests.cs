@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 /// <summary>A host that is stopped while it is already stopping, as by <c>RunAsync</c> and a call of <c>StopAsync</c>.</summary>
 public sealed class SecondStopTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Messaging;
+namespace Swim.Host.Tests;
 
 /// <summary>R20.5 and R20.8: a message that waits for room ends as soon as that room can no longer come.</summary>
 public sealed class WaitingMessageTests : ChannelTest

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>Custom broadcasts through a handler as users write them: a versioned key-value store.</summary>
 public sealed class BroadcastTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>What a node releases and refuses when it stops, or when it fails to start.</summary>
 public sealed class CleanupTests : NodeTests

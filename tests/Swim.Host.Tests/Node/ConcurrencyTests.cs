@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>Calls from many threads, and calls that are given up.</summary>
 public sealed class ConcurrencyTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>Changing the parameters of a running node (R10.2).</summary>
 public sealed class ConfigTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary><see cref="ISwimControl"/> and <see cref="SwimNodeOptions.AllowedNetworks"/> on real sockets.</summary>
 public sealed class ControlTests : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>The end of a node.</summary>
 public sealed class DisposeTests : NodeTests

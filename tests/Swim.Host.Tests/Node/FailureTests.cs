@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>
 /// A loop that fails, by a fault in what the user gave to the node: everyone who waits is told, and nothing is

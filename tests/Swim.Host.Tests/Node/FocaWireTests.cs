@@ -1,6 +1,6 @@
 using Swim.Foca;
 
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>R19: nodes that speak the protocol of foca. Members that run foca itself are in the vectors of its packets.</summary>
 public sealed class FocaWireTests : NodeTests

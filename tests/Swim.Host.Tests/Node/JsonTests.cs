@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Swim.Foca;
 
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>Values are written and read with reflection and with generated code, and stored JSON stays readable.</summary>
 public sealed partial class JsonTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>Leaving: with a farewell, without one, and for a while.</summary>
 public sealed class LeaveTests : NodeTests

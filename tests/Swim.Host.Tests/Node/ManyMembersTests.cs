@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>
 /// R16: hundreds of members with the configuration of a local network. The bounds are six times those for an idle machine

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>The calls of a node accept the values at their bounds, and refuse those just beyond.</summary>
 public sealed class NodeBoundsTests : NodeTests

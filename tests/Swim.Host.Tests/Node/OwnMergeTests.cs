@@ -1,6 +1,6 @@
 using OwnMerge;
 
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>The sample of replicated state does what <c>docs/moving-from-memberlist.md</c> says.</summary>
 [Trait("Tier", "Long")]

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>A refused call leaves the member unchanged.</summary>
 public sealed class RefusalTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>Every datagram is counted once, as what it was.</summary>
 public sealed class StatisticsTests : NodeTests

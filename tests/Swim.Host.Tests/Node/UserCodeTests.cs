@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Node;
+namespace Swim.Host.Tests;
 
 /// <summary>A node and the loggers and providers that it was given.</summary>
 public sealed class UserCodeTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Processes;
+namespace Swim.Host.Tests;
 
 /// <summary>Three real processes, of which one freezes.</summary>
 [Collection(nameof(Alone))]

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Processes;
+namespace Swim.Host.Tests;
 
 /// <summary>The recordings of real processes are complete, however the processes end.</summary>
 [Collection(nameof(Alone))]

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Processes;
+namespace Swim.Host.Tests;
 
 /// <summary>Real processes that start, leave, and receive junk.</summary>
 [Collection(nameof(Alone))]

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Processes;
+namespace Swim.Host.Tests;
 
 /// <summary>
 /// Three recorded agents take the steps that the model has. The recordings stay in <c>artifacts/recordings</c>:

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Recording;
+namespace Swim.Host.Tests;
 
 /// <summary>R20.15: a full disk delays a recording, and destroys none.</summary>
 public sealed class FullDiskTests : NodeTests

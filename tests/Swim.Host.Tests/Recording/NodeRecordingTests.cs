@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Recording;
+namespace Swim.Host.Tests;
 
 /// <summary>Live nodes on loopback that are recorded replay exactly, and are the same nodes all along.</summary>
 public sealed class NodeRecordingTests : NodeTests

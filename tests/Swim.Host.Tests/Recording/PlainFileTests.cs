@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Recording;
+namespace Swim.Host.Tests;
 
 /// <summary>An empty file, as a full disk leaves it, makes way for a recording on every system. A device or a pipe does not.</summary>
 [Collection(nameof(Alone))]

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Recording;
+namespace Swim.Host.Tests;
 
 /// <summary>The file of a recording: whatever fails is said once, and the node runs.</summary>
 public sealed class RecordingFileTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Recording;
+namespace Swim.Host.Tests;
 
 /// <summary>A node that records to a path at which there is a file already.</summary>
 public sealed class RepeatedRecordingTests : NodeTests

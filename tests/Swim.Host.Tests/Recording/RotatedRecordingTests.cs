@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Recording;
+namespace Swim.Host.Tests;
 
 /// <summary>A recording with a bound stays within it, and what is kept of it replays.</summary>
 public sealed class RotatedRecordingTests : NodeTests

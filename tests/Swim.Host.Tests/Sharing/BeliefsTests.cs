@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests;
 
 /// <summary>Members say what they believe of the others.</summary>
 public sealed class BeliefsTests : NodeTests

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests;
 
 /// <summary>R17.2: an event is told to each member once.</summary>
 public sealed class ClusterEventTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests;
 
 /// <summary>The edge cases of the bytes of queries, removals and metadata.</summary>
 public sealed class ContentFormatTests

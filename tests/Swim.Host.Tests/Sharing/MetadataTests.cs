@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests;
 
 /// <summary>R17.1: each member knows the names and the tags of the others.</summary>
 public sealed class MetadataTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests;
 
 /// <summary>R17.3: a member asks the others, and each answers it alone.</summary>
 public sealed class QueryTests : NodeTests

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests;
 
 /// <summary>R17.2: members agree on the values of keys.</summary>
 public sealed class StateTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Sharing;
+namespace Swim.Host.Tests;
 
 /// <summary>Readers of the shared state get the current values, and then each change.</summary>
 public sealed class StateWatchTests : NodeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Telemetry;
+namespace Swim.Host.Tests;
 
 /// <summary>What the log says of events.</summary>
 public sealed class EventLogTests

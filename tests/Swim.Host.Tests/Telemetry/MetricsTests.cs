@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 
-namespace Swim.Host.Tests.Telemetry;
+namespace Swim.Host.Tests;
 
 /// <summary>What happens to a node shows in its metrics, as <c>docs/telemetry.md</c> says.</summary>
 [Collection(nameof(Alone))] // Simulated members have no names, so their figures add up.

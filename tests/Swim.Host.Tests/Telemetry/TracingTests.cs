@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Telemetry;
+namespace Swim.Host.Tests;
 
 /// <summary>Joining and leaving are spans.</summary>
 public sealed class TracingTests : NodeTests

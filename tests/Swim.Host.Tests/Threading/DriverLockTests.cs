@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 
-namespace Swim.Host.Tests.Threading;
+namespace Swim.Host.Tests;
 
 /// <summary>Who gets the lock of an extension first, and in which order a thread may take the locks of a member.</summary>
 public sealed class DriverLockTests

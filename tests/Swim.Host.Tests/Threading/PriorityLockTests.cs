@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Threading;
+namespace Swim.Host.Tests;
 
 public sealed class PriorityLockTests
 {

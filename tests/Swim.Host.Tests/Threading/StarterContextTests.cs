@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Swim.Host.Tests.Threading;
+namespace Swim.Host.Tests;
 
 /// <summary>The first request of an application may start a member. What the member does later must not see that request's user, trace or transaction.</summary>
 public sealed class StarterContextTests : NodeTests

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Swim.Host.Tests.Threading;
+namespace Swim.Host.Tests;
 
 /// <summary>R20.15: work whose thread the system refuses is done when the shortage has passed.</summary>
 [Collection(nameof(Alone))]

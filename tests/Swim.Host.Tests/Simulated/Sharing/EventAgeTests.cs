@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R17.11: a member gets no event and no query from before its start.</summary>
 public sealed class EventAgeTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
 /// Records and checks all events of a run. Each event must reach the members that were ready exactly once, also after a short cut, and must reach no

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>The checker of events excuses a loss only where the manual does.</summary>
 public sealed class EventHistoryTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R17.10: what members do whose state is full.</summary>
 public sealed class FullStateTests

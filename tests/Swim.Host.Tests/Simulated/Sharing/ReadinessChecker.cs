@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
 /// R17.7: a member that turns healthy has each value that all ready members had at its start, if a member that it has met still has that value.

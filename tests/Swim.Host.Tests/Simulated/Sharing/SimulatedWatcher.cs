@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>An application's loop over a watch, which fills a dictionary. It reads only when it is told to, so it can stall at any value.</summary>
 internal sealed class SimulatedWatcher

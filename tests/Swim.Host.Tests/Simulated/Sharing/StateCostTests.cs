@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R16.12: the traffic of a stop follows what has changed, and not the size of the state.</summary>
 public sealed class StateCostTests

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>The guarantee of the shared state in the fault simulation. A write may be lost only by what has happened to the members that had it.</summary>
 public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSeeds.State)

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>
 /// Members write values, removals, lifetimes, tags and events of all sizes: at once after their start, while they serve, just before their stop and

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>A write that a member has acknowledged.</summary>
 /// <param name="Value">Null for a removal.</param>

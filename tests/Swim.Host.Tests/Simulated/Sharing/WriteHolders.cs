@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>Knows which processes have ever had each write, and decides by their ends whether that write may be lost.</summary>
 internal sealed class WriteHolders(FaultRun run)

@@ -1,4 +1,4 @@
-namespace Swim.Host.Tests.Simulated.Sharing;
+namespace Swim.Host.Tests.Simulated;
 
 /// <summary>R17.6: a wrong clock harms only the keys that it has written.</summary>
 public sealed class WrongClockTests
