@@ -2,7 +2,7 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 
 namespace Swim.Caching.Adapters.Tests;
 
-/// <summary>The detail of FusionCache's removals, as release 0.1.0-alpha.0.1606 writes it.</summary>
+/// <summary>The detail of FusionCache's removals, as the previous release writes it.</summary>
 public sealed class FusionBytesTests
 {
     // The action, the timestamp, the hash of the channel, and the source "web".

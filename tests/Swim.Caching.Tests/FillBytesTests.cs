@@ -1,6 +1,6 @@
 namespace Swim.Caching.Tests;
 
-/// <summary>The removal for a fill of a HybridCache (R21.9), as release 0.1.0-alpha.0.1606 writes and reads it.</summary>
+/// <summary>The removal for a fill of a HybridCache (R21.9), as the previous release writes and reads it.</summary>
 public sealed class FillBytesTests
 {
     private const string Message = """

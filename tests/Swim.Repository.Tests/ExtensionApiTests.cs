@@ -20,7 +20,6 @@ public sealed class ExtensionApiTests
         "MemberTags",
         "MemberTraits",
         "Moment",
-        "OfferRefusal",
         "Seniority",
         "ServiceTag",
         "Standing",

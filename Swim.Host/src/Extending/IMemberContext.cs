@@ -31,6 +31,9 @@ internal interface IMemberContext
 
     MessagingOptions Messaging { get; }
 
+    /// <summary>Decides by their tags which members may see this member's pages and control its jobs; null if all may.</summary>
+    Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; }
+
     TimeProvider Clock { get; }
 
     /// <inheritdoc cref="IScheduler.Clock"/>

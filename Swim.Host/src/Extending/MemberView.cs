@@ -77,7 +77,7 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public bool HasChannels { get; init; }
 
     /// <inheritdoc cref="OwnMetadata.OfferRefusal"/>
-    public OfferRefusal? OfferRefusal { get; init; }
+    public string? OfferRefusal { get; init; }
 
     /// <summary>Why the member's address can reach none of its seeds; null if no such reason is known.</summary>
     public string? Misconfiguration { get; init; }

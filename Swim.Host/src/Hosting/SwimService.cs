@@ -125,6 +125,7 @@ internal sealed partial class SwimService(
         var settings = services.GetMemberSettings(name);
         StartupChecks.Run(services, name, settings, Context.Checks);
         Settings = settings.Options;
+        Context.IsInsider = Settings.PrivatePages ? Settings.IsInstance : null;
         HostStart.Begin();
         AttachExtensions();
         return Task.CompletedTask;

@@ -1,9 +1,5 @@
 namespace Swim.Host;
 
-/// <summary>R20.1: the tags leave no room for the offer that the member wants to publish.</summary>
-/// <param name="Reason">The limit that is exceeded.</param>
-internal sealed record OfferRefusal(string Reason);
-
 /// <summary>What this member says of itself (R17.1): its name and tags, its keys (R18.3), and the one that it signs with (R18.5).</summary>
 internal sealed class OwnMetadata(HostedMember member)
 {
@@ -18,7 +14,7 @@ internal sealed class OwnMetadata(HostedMember member)
     private MemberTraits? _saidTraits;
     private MemberOffer? _wantedOffer;
     private MemberOffer? _saidOffer;
-    private volatile OfferRefusal? _offerRefusal;
+    private volatile string? _offerRefusal;
 
     // How many ownerships run at this member.
     private int _ownerships;
@@ -34,8 +30,8 @@ internal sealed class OwnMetadata(HostedMember member)
     /// <summary>A change is told with the next metadata, or by <see cref="SayTraits"/>.</summary>
     public MemberTraits Traits { get; set; } = new();
 
-    /// <summary>Null while the others can know the whole offer of this member. Any thread may read it.</summary>
-    public OfferRefusal? OfferRefusal => _offerRefusal;
+    /// <summary>R20.1: why the tags leave no room for the whole offer; null if they do. Any thread may read it.</summary>
+    public string? OfferRefusal => _offerRefusal;
 
     // The packets of foca carry no metadata.
     private bool CanPublish => member.Options.HasMessages;
@@ -141,7 +137,7 @@ internal sealed class OwnMetadata(HostedMember member)
             _wantedOffer is { WithoutAliases: { } plain } && !Fits(tags, keys, _wantedOffer)
                 ? plain
                 : _wantedOffer;
-        OfferRefusal? refusal = null;
+        string? refusal = null;
         ReadOnlyMemory<byte> said;
 
         try
@@ -152,7 +148,7 @@ internal sealed class OwnMetadata(HostedMember member)
         {
             offer = _saidOffer?.WithoutAliases ?? _saidOffer;
             said = Encode(tags, keys, offer, field);
-            refusal = new OfferRefusal(exception.Message);
+            refusal = exception.Message;
         }
 
         var wasRefused = _offerRefusal is not null;
@@ -167,7 +163,7 @@ internal sealed class OwnMetadata(HostedMember member)
 
         if (refusal is not null && !wasRefused)
         {
-            Log.OfferRefused(member.Logger, refusal.Reason);
+            Log.OfferRefused(member.Logger, refusal);
         }
     }
 

@@ -66,10 +66,7 @@ internal sealed class OwnOffer(Messenger messenger, MessengerState state)
                 StringComparer.Ordinal
             ),
             messenger.Publications.Topics.ToHashSet(StringComparer.Ordinal)
-        )
-        {
-            SupportsDatagrams = true,
-        };
+        );
         state.Effects.Declare(_offer.WithAliases(_aliasesByTopic.Values.SelectMany(shown => shown.Aliases)));
 
         if (state.Self is not null)

@@ -78,6 +78,9 @@ internal sealed class MemberContext : IMemberContext
 
     public ISwimCluster? Cluster { get; private set; }
 
+    /// <remarks>A service sets it before its member starts.</remarks>
+    public Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; set; }
+
     public bool IsTestHost => TestHost is not null;
 
     public ITestHost? TestHost

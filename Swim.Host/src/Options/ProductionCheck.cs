@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>A check of a member's set-up. The table in <c>docs/production.md</c> lists them all.</summary>
 /// <param name="Id">The name by which settings and pipelines refer to it. It never changes.</param>
 /// <param name="IsAdvice">
-/// Whether a finding is only a warning in the log and in <c>swim doctor</c>. A hint would fail deployments that passed before the check was added.
+/// Whether a finding is only a warning in the log and in <c>swim doctor</c>. Such a check can only guess, so it must not fail a deployment.
 /// </param>
 internal sealed record ProductionCheck(string Id, bool IsAdvice)
 {

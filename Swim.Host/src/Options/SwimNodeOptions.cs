@@ -369,9 +369,6 @@ public sealed partial record SwimNodeOptions
     /// <summary>Whether the user gave no port, so that the node takes a free one if that of <see cref="BindEndPoint"/> is taken.</summary>
     internal bool IsPortOptional { get; init; }
 
-    /// <summary>Decides by their tags which members may see the pages of this one and control its jobs; null if all may.</summary>
-    internal Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; init; }
-
     /// <summary>Whether other machines may reach the member, directly or through the address that it advertises.</summary>
     internal bool IsReachable =>
         !IPAddress.IsLoopback(BindEndPoint.Address)

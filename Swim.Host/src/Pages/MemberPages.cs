@@ -48,7 +48,7 @@ internal sealed class MemberPages
         var options = node?.Options;
         var messenger = options is { HasMessages: true } ? (NodeMessenger)node!.Messenger : null;
         _cluster = cluster;
-        _isInsider = options?.IsInsider;
+        _isInsider = node?.Context.IsInsider;
         _calls = new PageCalls(cluster, messenger);
         _clock = options?.TimeProvider ?? TimeProvider.System;
         _wholeList = new RecentResult<JsonElement>(() => BuildListAsync(new()));

@@ -32,7 +32,7 @@ internal sealed class ServedPage : IMessageHandler
 
     public string Name { get; }
 
-    /// <inheritdoc cref="SwimNodeOptions.IsInsider"/>
+    /// <inheritdoc cref="IMemberContext.IsInsider"/>
     public Predicate<IReadOnlyDictionary<string, string>>? IsInsider { get; init; }
 
     /// <summary>Reads the page. If its code throws or hangs, the result says so, and the other pages still work.</summary>

@@ -65,6 +65,6 @@ public sealed class MemberMetadata
     /// <summary>With which the member signs its incarnations (R18.5); empty if it does not.</summary>
     internal ReadOnlyMemory<byte> PublicKey { get; init; }
 
-    /// <summary>Null for a member of the first release, and for one that says nothing.</summary>
+    /// <summary>Null if the metadata is missing, or leaves no room for the traits.</summary>
     internal MemberTraits? Traits { get; init; }
 }

@@ -25,16 +25,15 @@ internal sealed record MemberOffer(
 
     private const string Version = "v1";
 
-    // These words are not listed as capabilities, because the application alone may use all the capabilities that an offer can have.
+    // Every member takes segments and may be replaced as a voter. These two words are only written, because the previous release requires them.
     private const string DatagramsWord = "udp";
     private const string ReplaceableWord = "joint";
+
+    // This word is no capability, because the application alone may use all the capabilities that an offer can have.
     private const string StrictWord = "strict";
 
     public static MemberOffer None { get; } =
         new(FrozenSet<string>.Empty, FrozenDictionary<string, uint>.Empty, FrozenSet<string>.Empty);
-
-    /// <summary>R20.14: whether the member accepts message connections over datagrams.</summary>
-    public bool SupportsDatagrams { get; init; }
 
     /// <summary>R25.5: whether the member has <see cref="SwimNodeOptions.StrictGuarantees"/>.</summary>
     public bool IsStrict { get; init; }
@@ -86,7 +85,7 @@ internal sealed record MemberOffer(
             .. Capabilities.Select(name => $"can={Escape(name)}"),
             .. Publications.Select(name => $"pub={Escape(name)}"),
             .. Subscriptions.Select(one => $"sub={Escape(one.Key)}={one.Value}"),
-            .. SupportsDatagrams ? [DatagramsWord] : Array.Empty<string>(),
+            DatagramsWord,
             ReplaceableWord,
             .. IsStrict ? [StrictWord] : Array.Empty<string>(),
         ];
@@ -133,7 +132,6 @@ internal sealed record MemberOffer(
             ? null
             : new MemberOffer(capabilities.AsReadOnly(), subscriptions, publications)
             {
-                SupportsDatagrams = words.Contains(DatagramsWord),
                 IsStrict = words.Contains(StrictWord),
             };
     }

@@ -1,6 +1,6 @@
 namespace Swim.Caching.Tests.Simulated;
 
-/// <summary>A message on <c>swim:invalidation.NAME</c> (R21.8), as release 0.1.0-alpha.0.1502 writes and reads it.</summary>
+/// <summary>A message on <c>swim:invalidation.NAME</c> (R21.8), as the previous release writes and reads it.</summary>
 public sealed class InvalidationBytesTests : CacheTest
 {
     private const string Message = """

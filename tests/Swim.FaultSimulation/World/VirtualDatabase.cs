@@ -17,7 +17,7 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
     /// <summary>The machines that cannot reach the database.</summary>
     public HashSet<VirtualMachine> Unreached { get; } = [];
 
-    /// <summary>The machines whose rows have no reservations, like those of earlier releases.</summary>
+    /// <summary>The machines whose row of reservations is missing.</summary>
     public HashSet<VirtualMachine> WithoutReservations { get; } = [];
 
     /// <summary>The longest random delay of a statement, and of its reply.</summary>

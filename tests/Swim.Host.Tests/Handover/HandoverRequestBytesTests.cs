@@ -3,8 +3,8 @@ using Swim.Core;
 namespace Swim.Host.Tests;
 
 /// <summary>
-/// The six requests of handovers and their replies, as release 0.1.0-alpha.0.1233 writes and reads them, and what 0.1.0-alpha.0.1369 has
-/// added to them. Each listing is the content of a note <c>swim:handover</c>: its kind, its role, its number and its body.
+/// The six requests of handovers and their replies.
+/// Each listing is the content of a note <c>swim:handover</c>: its kind, its role, its number and its body.
 /// </summary>
 public sealed class HandoverRequestBytesTests
 {

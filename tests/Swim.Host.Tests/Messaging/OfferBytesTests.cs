@@ -14,7 +14,6 @@ public sealed class OfferBytesTests
             new HashSet<string> { "a b" }
         )
         {
-            SupportsDatagrams = true,
             IsStrict = isStrict,
         };
 

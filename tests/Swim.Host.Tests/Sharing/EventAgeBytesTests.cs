@@ -17,7 +17,6 @@ public sealed class EventAgeBytesTests
         new byte[1]
     ).WithAge(new(arrivedAt: 1000, atArrival: 58, AgeCarriage.Required));
 
-    /// <summary>Release 0.1.0-alpha.0.1369 writes and reads these bytes.</summary>
     [Fact]
     public void R17_11_the_age_follows_its_event_as_four_bytes_of_milliseconds()
     {

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests;
 
 /// <summary>
-/// The versions of writes (R17.6), in the unit that release 0.1.0-alpha.0.1233 has. Members compare them as plain numbers, so another unit or
+/// The versions of writes (R17.6). Members compare them as plain numbers, so another unit or
 /// epoch would let the writes of one release always win.
 /// </summary>
 public sealed class VersionBytesTests

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests;
 
 /// <summary>
-/// The reply that refuses a packet with an unknown key (R18.3), as release 0.1.0-alpha.0.1233 writes and reads it. The tests call it a notice.
+/// The reply that refuses a packet with an unknown key (R18.3), as the previous release writes and reads it. The tests call it a notice.
 /// </summary>
 public sealed class NoticeBytesTests
 {

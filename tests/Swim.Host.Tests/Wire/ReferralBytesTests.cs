@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests;
 
-/// <summary>The answer to a request that has reached a member through another address (R16.13), as release 0.1.0-alpha.0.1502 writes and reads it.</summary>
+/// <summary>The answer to a request that has reached a member through another address (R16.13), as the previous release writes and reads it.</summary>
 public sealed class ReferralBytesTests
 {
     private const string ReferralBytes = """

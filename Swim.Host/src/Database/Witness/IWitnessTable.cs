@@ -4,7 +4,7 @@ namespace Swim.Host;
 /// <param name="Member">The identity of the process, which is the key of the row.</param>
 /// <param name="Renewals">The number of this renewal, which is one more than that of the last renewal that the database has acknowledged.</param>
 /// <param name="Removals">How many removals (invalidations) the caches of the process have made.</param>
-/// <param name="Reservations">R24.7: the leases that the process may hold or claim; null in a row of a release without reservations.</param>
+/// <param name="Reservations">R24.7: the leases that the process may hold or claim; null if its second row is missing.</param>
 internal readonly record struct WitnessRow(
     NodeIdentity Member,
     long Renewals,

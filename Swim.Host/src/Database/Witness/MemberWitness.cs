@@ -18,7 +18,7 @@ internal sealed record WitnessVotes(long? Open, long[] Won, bool HasFailed);
 /// <param name="QuietUntil">The process has made no removal between <paramref name="ChangedAt"/> and this time; null if no such time is known yet.</param>
 /// <param name="UnchangedFor">How long the reads have shown the row unchanged.</param>
 /// <param name="KnownFor">How long ago a read first showed the row.</param>
-/// <param name="Reservations">R24.7: the leases that the process may hold or claim, as of the last read; null if its release has no reservations.</param>
+/// <param name="Reservations">R24.7: the leases that the process may hold or claim, as of the last read; null if its second row is missing.</param>
 internal sealed record WatchedRow(
     bool IsRenewed,
     long ChangedAt,

@@ -36,7 +36,6 @@ internal sealed class MemberSettings : IDisposable
             IsPortOptional =
                 ReferenceEquals(node.BindEndPoint, parsed.BindEndPoint)
                 && AddressText.LacksPort(options.Bind),
-            IsInsider = options.PrivatePages ? options.IsInstance : null,
         };
 
         var unread = mistakes.ConvertAll(mistake => SettingsBinder.NameOf(mistake.Name));

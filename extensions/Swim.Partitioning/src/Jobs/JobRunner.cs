@@ -66,7 +66,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private MemberJobs Jobs => MemberJobs.Of(Member);
 
     private JobView JobView =>
-        new(View, _obstacle ?? View.OfferRefusal?.Reason, TimeSpan.FromTicks(Now.Ticks), Now.TimeOfDay);
+        new(View, _obstacle ?? View.OfferRefusal, TimeSpan.FromTicks(Now.Ticks), Now.TimeOfDay);
 
     /// <summary>Runs a job until its member stops.</summary>
     public static ExtensionDriver<JobRunner> Attach(IMemberContext member, JobSetup setup)
@@ -180,7 +180,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Step();
     }
 
-    bool IJobEffects.HidesErrors => Member.Options?.IsInsider is not null;
+    bool IJobEffects.HidesErrors => Member.IsInsider is not null;
 
     void IJobEffects.Begin(JobRun run)
     {

@@ -143,8 +143,7 @@ internal sealed class MemberJobs(IMemberContext member)
 
         // An outsider gets the answer of a member that lacks the job.
         private bool IsOutsider(NodeIdentity sender) =>
-            Member.Options?.IsInsider?.Invoke(
-                (View.Snapshot?.GetMetadata(sender) ?? MemberMetadata.None).Tags
-            ) == false;
+            Member.IsInsider?.Invoke((View.Snapshot?.GetMetadata(sender) ?? MemberMetadata.None).Tags)
+            == false;
     }
 }

@@ -187,7 +187,7 @@ internal sealed class WorkerRunner : LeasedExtension
         var snapshot = View.Snapshot!;
         var offer = snapshot.GetMetadata(snapshot.Identity).Offer;
         var isAnnounced = offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
-        return _refusal ?? View.Misconfiguration ?? (isAnnounced ? null : View.OfferRefusal?.Reason);
+        return _refusal ?? View.Misconfiguration ?? (isAnnounced ? null : View.OfferRefusal);
     }
 
     private void Compete(bool competes)

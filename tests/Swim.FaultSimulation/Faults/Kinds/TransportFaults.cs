@@ -97,7 +97,7 @@ internal static class TransportFaults
         fault.Keep(() => machine.RejectsTcp = true);
     }
 
-    /// <summary>Breaks the channels for messages, without the fallback to datagrams. Membership continues, as it does for members of release 698.</summary>
+    /// <summary>Breaks the channels for messages, without the fallback to datagrams. Membership continues.</summary>
     private static void BreakChannels(InjectedFault fault)
     {
         KillSidecar(fault);

@@ -2,7 +2,7 @@ using Swim.Core.Leases;
 
 namespace Swim.Partitioning.Tests.Simulated;
 
-/// <summary>The <c>crashes</c> of a lease's progress (R22.16), as release 0.1.0-alpha.0.1606 writes and reads them.</summary>
+/// <summary>The <c>crashes</c> of a lease's progress (R22.16), as the previous release writes and reads them.</summary>
 public sealed class CrashRecordBytesTests
 {
     // A reply with one grant, whose news have only a progress. The length and the JSON of the progress follow.

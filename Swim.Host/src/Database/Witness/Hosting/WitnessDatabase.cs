@@ -10,7 +10,7 @@ namespace Swim.Host;
 /// row must be renewed even while the application has exhausted its thread pool or its connections. The SQL is the same for all databases.
 /// <para>
 /// R24.7: the reservations of a process, which are the leases that it may hold or claim, are in a second row, because the table has no free column
-/// and the application may not be allowed to add a column. The second row has another cluster name, so earlier releases never read it. One statement
+/// and the application may not be allowed to add a column. The second row has another cluster name, so it is never read as the row of a member. One statement
 /// renews both rows.
 /// </para>
 /// </summary>
@@ -52,7 +52,7 @@ internal sealed class WitnessDatabase : IWitnessTable, IDisposable
     public Task<long> RegisterAsync(string cluster, WitnessRow row, long vote, DateTimeOffset now) =>
         Begin(() =>
         {
-            // The row of reservations is inserted first, because a process without that row would be mistaken for a process of an earlier release.
+            // The row of reservations is inserted first, because a process without that row counts as if it had reserved every lease.
             if (FindVote(ReservationsIdOf(row.Member)) is null)
             {
                 Insert(
