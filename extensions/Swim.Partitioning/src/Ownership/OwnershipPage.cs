@@ -76,6 +76,9 @@ internal sealed class OwnershipPage : IDashboardPage
 
         // A member outside of this map may belong to another service, whose filter rightly gives it another map.
         var owners = map.Members.Select(member => member.EndPoint).ToHashSet();
+
+        // This member's own report may be older than its map.
+        owners.Remove(request.Snapshot.Identity.EndPoint);
         var dissenters = otherMaps
             .SelectMany(group => group)
             .Except(users[own])
