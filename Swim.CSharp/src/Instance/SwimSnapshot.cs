@@ -164,10 +164,6 @@ public sealed class SwimSnapshot<TIdentity>
             .Where(row => row.Remarks.IsOurViewAlone)
             .Select(row => row.Identity);
 
-    /// <summary>Whether the member at this address is Alive, and has answered a probe of this one at some time.</summary>
-    internal bool IsProvenAlive(TIdentity identity) =>
-        RowAt(identity) is { Status: MemberStatus.Alive, Remarks.HasAnswered: true };
-
     /// <summary>Whether the member at this address is Suspect, and has answered neither our probe nor a helper (R14.12).</summary>
     internal bool IsUnreachable(TIdentity identity) => RowAt(identity) is { Suspicion.IsUnreachable: true };
 

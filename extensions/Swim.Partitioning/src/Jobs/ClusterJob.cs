@@ -41,7 +41,7 @@ public static class ClusterJob
             ? JobIdentity.Named(name)
             : JobIdentity.OfFunction(job.Method.Name, own.Filter);
         var setup = new JobSetup(
-            JobFilters.Of(cluster).Add(identity, own.Filter, cancellationToken),
+            JobFilters.Of(member).Add(identity, own.Filter, cancellationToken),
             job,
             member.IsTestHost ? own.ForTestHost() : own,
             TimeProvider.System,

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Swim.Host;
 
@@ -11,21 +10,12 @@ namespace Swim.Partitioning;
 /// </summary>
 internal sealed class JobFilters
 {
-    private static readonly ConditionalWeakTable<object, JobFilters> OfMember = [];
-
     private readonly Lock _lock = new();
 
     // The jobs that have the plain name of their lease.
     private readonly Dictionary<LeaseId, List<(string Filter, CancellationToken Stop)>> _plain = [];
 
-    public static JobFilters Of(IMemberContext member) => OfMember.GetOrCreateValue(member);
-
-    /// <summary>
-    /// Returns the instance for a cluster. A wrapper that has not started is its own key, because the order of the jobs must not depend on a wait for its
-    /// member.
-    /// </summary>
-    public static JobFilters Of(ISwimCluster cluster) =>
-        OfMember.GetOrCreateValue((object?)cluster.FindContext() ?? cluster);
+    public static JobFilters Of(IMemberContext member) => member.GetOrAdd(_ => new JobFilters());
 
     /// <summary>Returns the identity under which a job runs. A job that was told to stop does not count, because this one may replace it.</summary>
     public JobIdentity Add(JobIdentity job, MemberFilter filter, CancellationToken stop)
