@@ -24,6 +24,10 @@ internal static class MemberContexts
     public static IMemberContext GetMemberContext(this IServiceProvider services, string cluster) =>
         services.GetSwimService(cluster).Context;
 
+    /// <summary>The member that <c>AddSwim</c> has registered under a name, without any wrapper of the application.</summary>
+    public static ISwimCluster GetOwnCluster(this IServiceProvider services, string cluster) =>
+        services.GetSwimService(cluster);
+
     /// <summary>The settings of the member that <c>AddSwim</c> has registered under a name. They can be read before the member starts.</summary>
     public static MemberSettings GetMemberSettings(this IServiceProvider services, string cluster) =>
         services.GetRequiredKeyedService<MemberSettings>(cluster);

@@ -210,6 +210,9 @@ internal sealed partial class HostedMember
             : Options.Config.Syncs ? LifeStage.Fetching
             : LifeStage.Ready
         );
+
+        // The traits may have changed while the member could publish nothing.
+        Metadata.SayTraits();
         Notice(new Finding.Returned());
     }
 

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Swim.Host;
 
 /// <summary>What this member says of itself (R17.1): its name and tags, its keys (R18.3), and the one that it signs with (R18.5).</summary>
@@ -6,12 +8,16 @@ internal sealed class OwnMetadata(HostedMember member)
     // What a packet needs at most beside the metadata in it, with a signature.
     private const int PacketOverhead = 256;
 
+    // The most bytes of the name, the tags and the offer if no stream can bring them. A datagram's item then has room for the keys and the traits too.
+    private const int MaxWithoutStreams = 900;
+
     private readonly Guid _instanceId = Guid.NewGuid();
 
     // A copy, as the user may change the dictionary of the options, and then hand it in as the new tags.
     private Dictionary<string, string> _tags = member.Options.Tags.ToDictionary();
     private KeyClaim _keys = member.Guard.Credentials.Keys.Claim;
     private MemberTraits? _saidTraits;
+    private MemberOffer? _firstOffer;
     private MemberOffer? _wantedOffer;
     private MemberOffer? _saidOffer;
     private volatile string? _offerRefusal;
@@ -81,8 +87,14 @@ internal sealed class OwnMetadata(HostedMember member)
 
     /// <summary>R20.1: refuses tags that leave no room for the offer with which the member starts.</summary>
     /// <exception cref="ArgumentException">The offer does not fit beside the tags.</exception>
-    public void RequireRoomFor(MemberOffer? offer) =>
-        Encode(_tags, _keys, (offer?.WithoutAliases ?? offer)?.AsStrict(), "Tags");
+    public void RequireRoomFor(MemberOffer? offer)
+    {
+        if (CanPublish && (offer?.WithoutAliases ?? offer) is { } plain)
+        {
+            _firstOffer = member.Options.StrictGuarantees ? plain.AsStrict() : plain;
+            Encode(_tags, _keys, _firstOffer, "Tags");
+        }
+    }
 
     /// <summary>Publishes the offer now, or as soon as the tags leave room for it.</summary>
     public void SetOffer(MemberOffer offer)
@@ -93,7 +105,7 @@ internal sealed class OwnMetadata(HostedMember member)
 
     /// <summary>
     /// R20.1: metadata that is longer than a datagram is fetched over a stream. If none has ever passed, no member has it, so the aliases
-    /// yield. They are for members that need TCP anyway.
+    /// yield.
     /// </summary>
     /// <param name="hasPassed">Whether a stream has brought a packet. Otherwise one to an active member has failed.</param>
     public void NoteStream(bool hasPassed)
@@ -146,7 +158,7 @@ internal sealed class OwnMetadata(HostedMember member)
         }
         catch (ArgumentException exception) when (offer is not null)
         {
-            offer = _saidOffer?.WithoutAliases ?? _saidOffer;
+            offer = _saidOffer?.WithoutAliases ?? _saidOffer ?? _firstOffer;
             said = Encode(tags, keys, offer, field);
             refusal = exception.Message;
         }
@@ -185,16 +197,40 @@ internal sealed class OwnMetadata(HostedMember member)
         KeyClaim keys,
         MemberOffer? offer,
         string field
-    ) =>
-        MetadataFormat.Encode(
+    )
+    {
+        if (offer is not null)
+        {
+            tags = new(tags) { [MemberOffer.TagKey] = offer.ToTag() };
+        }
+
+        if (offer is not null && !member.Options.Streams)
+        {
+            RequireFitInDatagram(tags, field);
+        }
+
+        return MetadataFormat.Encode(
             member.Options.Name,
-            offer is null
-                ? tags
-                : new Dictionary<string, string>(tags) { [MemberOffer.TagKey] = offer.ToTag() },
+            tags,
             _instanceId,
             keys,
             PublicKey.Span,
             field,
             Traits
         );
+    }
+
+    /// <summary>R20.1: without streams, no member would get a longer offer, and each would run the jobs as if it were alone.</summary>
+    private void RequireFitInDatagram(Dictionary<string, string> tags, string field)
+    {
+        var most = Math.Min(MaxWithoutStreams, member.Options.Config.MaxPacketSize - PacketOverhead);
+        var length =
+            Encoding.UTF8.GetByteCount(member.Options.Name ?? "")
+            + tags.Sum(tag => FieldWriter.SizeOfText(tag.Key) + FieldWriter.SizeOfText(tag.Value));
+        Bounds.Require(
+            length <= most,
+            field,
+            $"must take at most {most} bytes with the name and the subscriptions while Streams is off, and not {length}. Shorten them, or turn Streams on"
+        );
+    }
 }

@@ -66,14 +66,16 @@ public sealed class FeatureFuzzTests
             $"{all[0].LastRunFile}\n{new AppliedSchedule("every 00:00:02 UTC", Midnight)}\n"
         );
         var states = all[0]
-            .Member.Snapshot.States.Select(state => (state.Key, Value: state.Content.ToArray()))
+            .Member.Snapshot.Data.Items.Where(item => item.Kind == SharedItemKind.State)
+            .Select(state => (state.Key, Value: state.Content.ToArray()))
             .ToList();
         Assert.Equal(2, states.Count);
 
         for (var round = 0; round < Rounds; round++)
         {
             var (key, valid) = cluster.Draw(states);
-            cluster.Draw(all).SetState(key, Damage.OfAny([valid], cluster.Random));
+            var writer = cluster.Draw(all);
+            writer.Do(() => writer.Member.Writes.UpdateState(key, Damage.OfAny([valid], cluster.Random)));
             cluster.Run(0.5);
         }
 

@@ -8,6 +8,35 @@ public sealed class StreamsOffTests
     private const int ItemNeedsStream = 68;
 
     [Fact]
+    public void R20_1_A_job_waits_with_a_hint_if_no_datagram_could_carry_its_offer()
+    {
+        var cluster = new VirtualCluster();
+        var job = new VirtualJob(cluster, new ClusterJobOptions());
+        var tags = new Dictionary<string, string> { ["long"] = new('x', 1000) };
+        var all = cluster.Form(
+            3,
+            VirtualCluster.Defaults with
+            {
+                Streams = false,
+                Tags = tags,
+            },
+            machine => machine.Application = job
+        );
+
+        cluster.Run(200);
+
+        Assert.Empty(job.History);
+        Assert.All(
+            all,
+            one =>
+                Assert.Contains(
+                    one.Parts.Diagnosis.Hints.Read(),
+                    hint => hint.Text.Contains("turn Streams on")
+                )
+        );
+    }
+
+    [Fact]
     public void An_instance_with_all_features_and_a_long_name_works_without_TCP()
     {
         var cluster = new VirtualCluster();

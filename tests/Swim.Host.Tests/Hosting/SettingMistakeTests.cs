@@ -49,6 +49,7 @@ public sealed class SettingMistakeTests : IDisposable
     [InlineData("ClusterName=", "ClusterName must have from 1")]
     [InlineData("ClusterName=prod\r", "Write prod alone")]
     [InlineData("Name=\"web\"", "Write web alone")]
+    [InlineData("AcceptedClusterNames=\"blue\"", "Write blue alone")]
     [InlineData("Tags=web", "has 'web', which is not one tag")]
     [InlineData("Tags:0=web", "has 'web', which is not one tag")]
     [InlineData("Tags=zone=eu-1 role=web", "with commas between the tags")]

@@ -87,7 +87,7 @@ public sealed class MetadataTests : NodeTests
             nodes[1].UpdateTagsAsync(Metadata.Tags(("k", longest + "x")), Deadline.Token)
         );
         Assert.Contains(
-            "tags must take at most 64498 bytes with the name and the subscriptions, and not 64499",
+            "tags must take at most 64489 bytes with the name and the subscriptions, and not 64490",
             refused.Message
         );
 

@@ -98,6 +98,30 @@ public sealed class ChangeTests
     }
 
     [Fact]
+    public async Task An_ownership_that_begins_or_ends_after_a_leave_counts_from_the_rejoin()
+    {
+        await using var other = TestService.StartNode();
+        await using var ofOther = ClusterOwnership.Start(other);
+        await using var cluster = TestService.StartNode(other);
+        await cluster.WaitUntilActiveAsync(Deadline.Token);
+
+        await cluster.LeaveAsync(Deadline.Token);
+        await using var ownership = ClusterOwnership.Start(cluster);
+        await cluster.RejoinAsync(Deadline.Token);
+        await ofOther.UntilAsync("two members", map => map.Members.Count == 2);
+
+        await cluster.LeaveAsync(Deadline.Token);
+        await ownership.DisposeAsync();
+        await cluster.RejoinAsync(Deadline.Token);
+        await Deadline.UntilAsync(
+            () =>
+                other.Members.Count == 1
+                && other.GetMetadata(cluster.Identity).Traits is { HasOwnership: false },
+            () => "the end of the ownership is known"
+        );
+    }
+
+    [Fact]
     public async Task A_member_that_left_owns_nothing_and_the_sequence_ends_with_the_member()
     {
         await using var other = TestService.StartNode();

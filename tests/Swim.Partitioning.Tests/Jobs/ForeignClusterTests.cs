@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Swim.Partitioning.Tests.Jobs;
 
-/// <summary>A job needs a lease, and so a member of Swim's own.</summary>
+/// <summary>Jobs and ownership need a member of Swim's own.</summary>
 public sealed class ForeignClusterTests
 {
     [Fact]
@@ -20,6 +20,13 @@ public sealed class ForeignClusterTests
 
         Assert.Contains("SwimTestCluster", refusal.Message);
     }
+
+    [Fact]
+    public void An_ownership_refuses_a_cluster_that_the_application_implements() =>
+        Assert.Throws<ArgumentException>(
+            "cluster",
+            () => ClusterOwnership.Start(DispatchProxy.Create<ISwimCluster, Fake>())
+        );
 
     public class Fake : DispatchProxy
     {

@@ -37,13 +37,9 @@ internal sealed class Setting(List<ConfiguredValue> values)
 
     public string? Text() => Raw() is { } text && !string.IsNullOrWhiteSpace(text) ? text : null;
 
-    /// <summary>A name that members compare. It is not corrected, because members that have the uncorrected name would form another cluster.</summary>
-    public string? Name() =>
-        Raw() is { } text && text.Trim().Trim(Wrapping) is var bare && bare != text
-            ? throw new FormatException(
-                $"{Path} has quotes, a blank or a line end around it. Write {bare} alone."
-            )
-            : Raw();
+    public string? Name() => Raw() is { } text ? Unwrapped(text) : null;
+
+    public List<string> Names() => Entries(AtCommas).ConvertAll(Unwrapped);
 
     public TimeSpan? Period() => Duration(doubtfulSeconds: 10_000);
 
@@ -105,6 +101,14 @@ internal sealed class Setting(List<ConfiguredValue> values)
             tags[key] = value;
         }
     }
+
+    /// <summary>Checks a name that members compare. It is not corrected, because members that have the uncorrected name would form another cluster.</summary>
+    private string Unwrapped(string name) =>
+        name.Trim().Trim(Wrapping) is var bare && bare != name
+            ? throw new FormatException(
+                $"{Path} has quotes, a blank or a line end around it. Write {bare} alone."
+            )
+            : name;
 
     private static List<ConfiguredValue> Latest(List<ConfiguredValue> values)
     {

@@ -14,8 +14,7 @@ internal static class SettingsBinder
         ["Bind"] = (from, to) => to.Bind = from.Raw() ?? to.Bind,
         ["Advertise"] = (from, to) => to.Advertise = from.Text(),
         ["ClusterName"] = (from, to) => to.ClusterName = from.Name() ?? to.ClusterName,
-        ["AcceptedClusterNames"] = (from, to) =>
-            Replace(to, to.AcceptedClusterNames, from.Entries(Setting.AtCommas)),
+        ["AcceptedClusterNames"] = (from, to) => Replace(to, to.AcceptedClusterNames, from.Names()),
         ["AllowedNetworks"] = (from, to) =>
             Replace(to, to.AllowedNetworks, from.Entries(AddressText.Entries)),
         ["Keys"] = (from, to) => Replace(to, to.Keys, from.Entries(AddressText.Entries)),

@@ -149,7 +149,7 @@ public interface ISwimSubscription : IAsyncEnumerable<SwimMessage>, IDisposable
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="ObjectDisposedException">The subscription ended before it was ready.</exception>
-    /// <exception cref="SwimMessageException">This member has no TCP port.</exception>
+    /// <exception cref="SwimMessageException">This member uses foca's wire protocol, which carries no messages.</exception>
     Task WaitUntilReadyAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Passes each item of the subscription to a handler, until the subscription ends.</summary>

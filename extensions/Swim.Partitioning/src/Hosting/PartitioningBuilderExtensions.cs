@@ -51,7 +51,7 @@ public static class PartitioningBuilderExtensions
             name,
             (provider, _) =>
                 new ClusterOwnership(
-                    provider.GetRequiredKeyedService<ISwimCluster>(name),
+                    provider.GetOwnCluster(name),
                     provider.GetRequiredService<IOptionsMonitor<OwnershipOptions>>().Get(name),
                     provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name).ServiceTags
                 )

@@ -17,6 +17,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     private readonly bool _needsOwnership;
     private readonly PlacementKey _placeBy;
     private readonly MapMaker _maker;
+    private readonly IMemberContext _member;
     private readonly Lock _making = new();
     private readonly LatestValue<OwnershipMap> _map = new(OwnershipMap.Empty);
     private readonly CancellationTokenSource _disposed = new();
@@ -44,6 +45,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         }
 
         _cluster = cluster;
+        _member = cluster.GetContext();
         _choice = new MemberChoice(own.Filter, own.WeightTag, own.ZoneTag);
         _placeBy = own.PlaceBy;
         _maker = new MapMaker(own);
@@ -53,7 +55,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     /// <param name="cluster">The local member, such as a <see cref="SwimNode"/>.</param>
     /// <param name="options">Which members own keys; null for all that have an ownership, in equal shares.</param>
     /// <returns>The ownership. It stops when you dispose it, or when the member stops.</returns>
-    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
+    /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound. Or the cluster is no member of Swim's own.</exception>
     public static ClusterOwnership Start(ISwimCluster cluster, OwnershipOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(cluster);
@@ -104,9 +106,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
             else
             {
                 var change = Task.WhenAny(replaced, _ended.Task).WaitAsync(cancellationToken);
-                await (
-                    _cluster.FindContext()?.HostStart.Explain(change, "IOwnership.WatchAsync") ?? change
-                ).ConfigureAwait(false);
+                await _member.HostStart.Explain(change, "IOwnership.WatchAsync").ConfigureAwait(false);
             }
         }
     }
@@ -125,7 +125,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     internal void Start()
     {
         _following = FollowAsync(_disposed.Token);
-        _cluster.FindContext()?.Watch("ownership", _following);
+        _member.Watch("ownership", _following);
     }
 
     /// <summary>A member learns of the others before their tags, and in between it would choose only itself and own every key.</summary>
@@ -141,13 +141,13 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         // A member may have several maps.
         var subject = Guid.NewGuid().ToString();
         OwnershipPage? page = null;
-        IMemberContext? member = null;
+        var isCounted = false;
 
         try
         {
             await _cluster.WaitForStartAsync(stop).ConfigureAwait(false);
-            member = _cluster.GetContext();
-            member.CountOwnership(hasBegun: true);
+            _member.CountOwnership(hasBegun: true);
+            isCounted = true;
 
             // Alone, it would own every key beside the members that it has not reached yet.
             await _cluster.WaitForTagsAsync(stop).ConfigureAwait(false);
@@ -172,7 +172,12 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         {
             _cluster.SetHint(SwimHintKind.NoOwner, subject, null);
             _cluster.SetHint(SwimHintKind.ForeignOwner, subject, null);
-            member?.CountOwnership(hasBegun: false);
+
+            if (isCounted)
+            {
+                _member.CountOwnership(hasBegun: false);
+            }
+
             page?.Remove(this);
             End();
         }
@@ -197,7 +202,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         var snapshot = _cluster.Snapshot;
 
         // The packets of foca carry no metadata, so no member there can say that it has an ownership.
-        var hasMetadata = _cluster.GetContext().Options is { HasMessages: true };
+        var hasMetadata = _member.Options is { HasMessages: true };
         var members = (_choice with { NeedsOwnership = _needsOwnership && hasMetadata }).From(snapshot);
 
         if (_placeBy == PlacementKey.Name)
