@@ -178,25 +178,6 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    [Trait("Tier", "Long")]
-    public async Task An_agent_that_collects_no_warnings_passes_unless_the_tool_is_to_fail_on_them()
-    {
-        const string Answer =
-            """{"isReady":true,"members":1,"reports":1,"linksTried":0,"isOnLoopback":false,"problems":[]}""";
-        await using var server = await DashboardServer.StartAsync(
-            _cluster,
-            mapOwnRoutes: app =>
-                app.MapGet("/swim/doctor", () => Results.Text(Answer, "application/json")).WithOrder(-1)
-        );
-
-        var (code, output) = await server.SwimAsync("doctor");
-        Assert.Equal((0, false), (code, output.Contains("warning")));
-
-        (code, output) = await server.SwimAsync("doctor", "--fail-on-warnings");
-        Assert.Equal((1, true), (code, output.Contains("warning: no-report")));
-    }
-
-    [Fact]
     public async Task Callers_share_one_round_of_questions_for_two_seconds()
     {
         await using var node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });

@@ -239,7 +239,7 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
         large.GetPages().Add(real.GetPages().Find("services")!);
         large.GetPages().Add(new Multiplied(real, "jobs"));
         large.GetPages().Add(new Multiplied(real, "caches"));
-        await using var ownership = ClusterOwnership.Start(large);
+        large.GetPages().Add(new Multiplied(real, "ownership"));
         await using var server = await DashboardServer.StartAsync(large);
         var page = await Browser.OpenAsync($"{server.Page}");
         await KeepAllAsync(

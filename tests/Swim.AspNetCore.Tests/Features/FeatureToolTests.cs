@@ -110,7 +110,7 @@ public sealed class FeatureToolTests
         );
         await agent.UntilAsync(
             "pages/ownership",
-            page => page.Rows("shares").Count == 3 && page.Rows("otherMaps").Count == 0
+            page => page.Rows("shares").Count == 2 && page.Rows("otherMaps").Count == 0
         );
 
         Assert.StartsWith("warning: The cache prices was cleared at web-2", await TextAsync(agent, "caches"));

@@ -49,7 +49,7 @@ public sealed class JobErrorTests
         );
         Assert.Contains(Shop.HostileShown, output);
         Assert.All(
-            shop.Bare.Snapshot.States,
+            shop.Bare.Snapshot.Data.Items,
             state => Assert.DoesNotContain(nameof(PrintInvoices), Encoding.UTF8.GetString(state.Content.Span))
         );
 
@@ -100,7 +100,7 @@ public sealed class JobErrorTests
         await ClusterJob.RunNowAsync(shop.Get<ISwimCluster>(0), "report", Deadline.Token);
         await Deadline.UntilAsync(
             () =>
-                other.Cluster.Snapshot.States.Any(state =>
+                other.Cluster.Snapshot.Data.Items.Any(state =>
                     Encoding.UTF8.GetString(state.Content.Span).Contains("IOException")
                 ),
             () => "the run is shared"

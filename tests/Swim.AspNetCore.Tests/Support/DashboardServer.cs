@@ -41,8 +41,7 @@ internal sealed class DashboardServer : IAsyncDisposable
         ISwimCluster cluster,
         SwimDashboardOptions? options = null,
         string pattern = "/swim",
-        TimeProvider? clock = null,
-        Action<WebApplication>? mapOwnRoutes = null
+        TimeProvider? clock = null
     )
     {
         var host = new TestWebHost(new WebApplicationOptions { EnvironmentName = "Development" });
@@ -55,7 +54,6 @@ internal sealed class DashboardServer : IAsyncDisposable
 
         var app = host.App;
         app.MapSwim(pattern, options);
-        mapOwnRoutes?.Invoke(app);
         await app.StartAsync(Deadline.Token);
         return new DashboardServer(app, pattern.TrimEnd('/') + "/");
     }
