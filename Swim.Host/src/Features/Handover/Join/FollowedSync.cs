@@ -7,13 +7,20 @@ namespace Swim.Host;
 /// <para>
 /// The end of the core's sync is no proof. A late packet of an earlier sync can end the sync, so only packets without a gap between them count. And by datagram
 /// the peer skips an item that is longer than the request (R18.4). So after such a sync this class asks for all places (positions in the sync's order) once
-/// more, with requests of full length. The core of any release answers these requests.
+/// more, with requests of full length. The peer's core answers these requests.
+/// </para>
+/// <para>
+/// The peer writes the members of all later places before any item, so a long item can find no room in any answer. The request is then repeated for only the
+/// range of places that has the item.
 /// </para>
 /// </summary>
 /// <remarks>The diagram at R16.3 in <c>spec/protocol.md</c> shows the normal course of the exchange.</remarks>
 internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, NodeIdentity peer)
 {
     private const int MaxSends = 10;
+
+    // The places are divided into 256 ranges by their first byte.
+    private const int RangeBits = 24;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(100);
 
@@ -24,6 +31,7 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
     private uint _next;
     private HandoverTime _askAt;
     private int _sends;
+    private bool _asksOneRange;
 
     private enum Stage
     {
@@ -58,7 +66,10 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
         }
 
         _hasUsedDatagrams |= channel == PacketChannel.Datagram;
-        var next = SyncPart.NextFrom(part.Ranges, part.Last + 1UL);
+        var isOfOneRange = _stage == Stage.Rereading && part.Ranges.Length > 1;
+        var next = isOfOneRange
+            ? SyncPart.NextFrom([true], Math.Min(part.Last, _next | ((1u << RangeBits) - 1)) + 1UL)
+            : SyncPart.NextFrom(part.Ranges, part.Last + 1UL);
 
         if (next.IsNone)
         {
@@ -68,6 +79,10 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
         else if (next.Value > _next)
         {
             MoveTo(next.Value);
+        }
+        else if (_stage == Stage.Rereading && !_asksOneRange)
+        {
+            (_asksOneRange, _askAt) = (true, default);
         }
     }
 
@@ -88,7 +103,10 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
         }
 
         _askAt = clock.After(Timeout);
-        sender.AskForPlaces(peer, Asked);
+        bool[] ranges = _asksOneRange
+            ? [.. Enumerable.Range(0, 256).Select(range => range == _next >> RangeBits)]
+            : [true];
+        sender.AskForPlaces(peer, ranges, Asked);
     }
 
     private void MoveTo(uint place)
@@ -96,5 +114,6 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
         _next = place;
         _askAt = default;
         _sends = 0;
+        _asksOneRange = false;
     }
 }

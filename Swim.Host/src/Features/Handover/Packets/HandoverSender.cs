@@ -90,8 +90,8 @@ internal sealed class HandoverSender(HostedMember member)
             member.Runtime
         );
 
-    /// <summary>R16.3: asks the core of a member for its records and items from a place on, with a datagram of full length.</summary>
-    public void AskForPlaces(NodeIdentity peer, uint first)
+    /// <summary>R16.3: asks the core of a member for its records and items in some ranges from a place on, with a datagram of full length.</summary>
+    public void AskForPlaces(NodeIdentity peer, bool[] ranges, uint first)
     {
         var length = Math.Max(0, DatagramSize - Instance.SizeOf(PacketWith(0)));
         Send(PacketWith(length), PacketChannel.Datagram, member.Runtime);
@@ -100,7 +100,7 @@ internal sealed class HandoverSender(HostedMember member)
             PacketOf(
                 MessageKind.SyncReply,
                 peer,
-                SyncPart.OfRanges([true], first - 1, first - 1),
+                SyncPart.OfRanges(ranges, first - 1, first - 1),
                 [new(SharedItemKind.Answer, PaddingKey, member.Identity, 0, padding, new byte[padding])],
                 []
             );
