@@ -117,6 +117,6 @@ internal interface IMemberContext
     /// <summary>Replaces the editor of a service's tags, and publishes the edited tags.</summary>
     Task EditTagsAsync(TagEditor editor);
 
-    /// <summary>Counts an ownership that begins or ends. <see cref="MemberTraits.HasOwnership"/> tells all members whether this one has any.</summary>
+    /// <summary>Counts an ownership that begins or ends, also before the member starts. <see cref="MemberTraits.HasOwnership"/> tells all members whether this one has any.</summary>
     void CountOwnership(bool hasBegun);
 }

@@ -22,9 +22,6 @@ internal sealed class OwnMetadata(HostedMember member)
     private MemberOffer? _saidOffer;
     private volatile string? _offerRefusal;
 
-    // How many ownerships run at this member.
-    private int _ownerships;
-
     // Whether streams pass; null until one has brought a packet or has failed.
     private bool? _doStreamsPass;
 
@@ -128,11 +125,10 @@ internal sealed class OwnMetadata(HostedMember member)
         }
     }
 
-    /// <summary>Counts an ownership that begins or ends, and tells all members whether this one has any.</summary>
-    public void CountOwnership(bool hasBegun)
+    /// <summary>Tells all members whether this member has an ownership.</summary>
+    public void SetOwnership(bool hasOwnership)
     {
-        _ownerships += hasBegun ? 1 : -1;
-        Traits = Traits with { HasOwnership = _ownerships > 0 };
+        Traits = Traits with { HasOwnership = hasOwnership };
 
         if (!member.Life.Now.IsFinishing)
         {

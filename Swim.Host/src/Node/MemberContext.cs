@@ -44,6 +44,7 @@ internal sealed class MemberContext : IMemberContext
     private volatile OwnMember? _member;
     private volatile bool _isStopped;
     private bool _isFed;
+    private int _ownerships;
 
     public MemberContext(MemberSetup setup, HostStart? hostStart = null)
     {
@@ -123,7 +124,13 @@ internal sealed class MemberContext : IMemberContext
     /// <param name="close">Ends the member's loop, and frees all that it holds.</param>
     public MemberStop Attach(OwnMember member, Dialer dial, Func<CancellationToken, Task> close)
     {
-        _attached = member;
+        // An ownership of a service is announced before the first packet, so that no peer knows the member without it.
+        lock (_lock)
+        {
+            _attached = member;
+            PublishOwnership();
+        }
+
         Meter.UseOptions(member.Options.MeterFactory, member.Options.NodeName);
         Messenger.Attach(member, dial);
         return new MemberStop(this, member, _scheduler, close);
@@ -273,8 +280,20 @@ internal sealed class MemberContext : IMemberContext
 
     public Task EditTagsAsync(TagEditor editor) => Request(_ => TagEditing!(editor));
 
-    public void CountOwnership(bool hasBegun) =>
-        _member?.EditMetadata(metadata => metadata.CountOwnership(hasBegun));
+    public void CountOwnership(bool hasBegun)
+    {
+        lock (_lock)
+        {
+            _ownerships += hasBegun ? 1 : -1;
+            PublishOwnership();
+        }
+    }
+
+    private void PublishOwnership()
+    {
+        var hasOwnership = _ownerships > 0;
+        _attached?.EditMetadata(metadata => metadata.SetOwnership(hasOwnership));
+    }
 
     private Task Request(Func<OwnMember, Task> request) =>
         _member is { } member && !_isStopped

@@ -32,6 +32,23 @@ public sealed class SharedClusterTests
     }
 
     [Fact]
+    public async Task The_first_metadata_of_a_service_has_its_ownership()
+    {
+        using var first = await TestService.StartAsync(AddOwnership);
+        await using var events = first.Cluster.WatchAsync(Deadline.Token).GetAsyncEnumerator(Deadline.Token);
+        await events.MoveNextAsync();
+
+        using var second = await TestService.StartAsync(AddOwnership, "", first);
+
+        while (!events.Current.Snapshot.HasMetadataOf(second.Cluster.Identity))
+        {
+            await events.MoveNextAsync();
+        }
+
+        Assert.True(events.Current.Snapshot.GetMetadata(second.Cluster.Identity).Traits!.HasOwnership);
+    }
+
+    [Fact]
     public async Task A_filter_gives_keys_to_the_members_that_it_names()
     {
         using var gateway = await TestService.StartAsync(builder =>

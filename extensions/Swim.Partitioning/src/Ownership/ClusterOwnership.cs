@@ -141,13 +141,11 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         // A member may have several maps.
         var subject = Guid.NewGuid().ToString();
         OwnershipPage? page = null;
-        var isCounted = false;
+        _member.CountOwnership(hasBegun: true);
 
         try
         {
             await _cluster.WaitForStartAsync(stop).ConfigureAwait(false);
-            _member.CountOwnership(hasBegun: true);
-            isCounted = true;
 
             // Alone, it would own every key beside the members that it has not reached yet.
             await _cluster.WaitForTagsAsync(stop).ConfigureAwait(false);
@@ -172,12 +170,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         {
             _cluster.SetHint(SwimHintKind.NoOwner, subject, null);
             _cluster.SetHint(SwimHintKind.ForeignOwner, subject, null);
-
-            if (isCounted)
-            {
-                _member.CountOwnership(hasBegun: false);
-            }
-
+            _member.CountOwnership(hasBegun: false);
             page?.Remove(this);
             End();
         }
