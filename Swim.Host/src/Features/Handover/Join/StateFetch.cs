@@ -185,8 +185,9 @@ internal sealed class StateFetch(
             return false;
         }
 
+        // The only member that has answered may have left at once, while the answers of the other seeds are still under way.
         Sources.CheckPorts(Sources.Former);
-        return !Sources.Former.Any();
+        return !Sources.Former.Any() && (Sources.HasHandover || StalledFor >= member.Options.Config.ProbeRtt);
     }
 
     /// <summary>
