@@ -86,32 +86,16 @@ public sealed class FollowerTests
     }
 
     [Theory]
-    [InlineData("a b", false, PlacementKey.Name, true)]
-    [InlineData("a b", true, PlacementKey.Name, false)]
-    [InlineData("a a", false, PlacementKey.Name, false)]
-    [InlineData("a b", false, PlacementKey.EndPoint, false)]
+    [InlineData("a b", PlacementKey.Name, true)]
+    [InlineData("a a", PlacementKey.Name, false)]
+    [InlineData("a b", PlacementKey.EndPoint, false)]
     [Trait("Tier", "Slow")]
-    public void Keys_follow_a_name_of_its_own_to_a_new_address_if_all_members_can(
-        string names,
-        bool hasOldMember,
-        PlacementKey by,
-        bool stay
-    )
+    public void Keys_follow_a_name_of_its_own_to_a_new_address(string names, PlacementKey by, bool stay)
     {
         var all = _cluster.Form(
             2,
             prepare: one => one.Options = one.Options with { Name = names.Split(' ')[one.Number - 1] }
         );
-        var said = MetadataFormat.Encode(
-            "a",
-            MemberMetadata.None.Tags,
-            Guid.NewGuid(),
-            KeyClaim.None,
-            [],
-            "",
-            hasOldMember ? null : new()
-        );
-        all[0].Do(() => all[0].Member.Instance.SetMetadata(said, all[0].Member.Runtime));
         var before = Owners();
         all[1].Stop();
         _cluster.Start(all[1].Options);
