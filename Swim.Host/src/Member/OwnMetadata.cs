@@ -39,10 +39,16 @@ internal sealed class OwnMetadata(HostedMember member)
     // The packets of foca carry no metadata.
     private bool CanPublish => member.Options.HasMessages;
 
-    /// <summary>Publishes the metadata, also without a name or tags, so that the others can tell such a member from one whose metadata is late.</summary>
+    /// <summary>
+    /// Publishes the metadata, also without a name or tags, so that the others can tell such a member from one whose metadata is late. Without syncs they
+    /// cannot tell that anyway, because a later member never gets the metadata.
+    /// </summary>
     public void Begin()
     {
-        if (CanPublish)
+        var hasContent =
+            member.Options.Name is not null || _tags.Count + _keys.Accepted.Count + PublicKey.Length > 0;
+
+        if (CanPublish && (hasContent || member.Options.Config.Syncs))
         {
             Say(_tags, _keys);
         }
@@ -119,7 +125,7 @@ internal sealed class OwnMetadata(HostedMember member)
 
     public void SayTraits()
     {
-        if (Traits != _saidTraits && !member.IsDefunct && CanPublish)
+        if (Traits != (_saidTraits ?? new()) && !member.IsDefunct && CanPublish)
         {
             Say(_tags, _keys);
         }

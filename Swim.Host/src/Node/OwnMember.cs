@@ -38,6 +38,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             Seeds = Member.Seeds.Known,
             HasEndedSearch = life.HasEndedSearch,
             HasChannels = Options.HasMessages,
+            HasSyncs = Options.Config.Syncs,
             OfferRefusal = Member.Metadata.OfferRefusal,
             Misconfiguration = parts.SeedReach.Misconfiguration,
         };

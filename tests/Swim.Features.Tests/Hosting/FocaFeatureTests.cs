@@ -19,6 +19,28 @@ public sealed class FocaFeatureTests : NodeTests
         );
     }
 
+    [Fact]
+    public async Task Without_syncs_all_members_own_keys_and_may_have_a_job_without_a_lease()
+    {
+        var options = TestCluster.Options with { Config = TestCluster.Options.Config with { Syncs = false } };
+        var younger = Cluster.Start(options, Cluster.Start(options));
+        await younger.WaitUntilActiveAsync(Deadline.Token);
+        var log = new KeptLog();
+
+        await using var ownership = ClusterOwnership.Start(younger);
+        _ = ClusterJob.RunAsync(
+            younger,
+            _ => Task.CompletedTask,
+            new() { RunOnEachSide = true },
+            log.Logger,
+            Deadline.Token
+        );
+
+        var first = await ownership.WatchAsync(Deadline.Token).FirstAsync(Deadline.Token);
+        Assert.Equal(2, first.After.Members.Count);
+        await log.SaysAsync("it is the turn of the oldest member");
+    }
+
     [Theory]
     [InlineData(true, "it is the turn of the oldest member")]
     [InlineData(false, "Set RunOnEachSide")]

@@ -194,8 +194,8 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
         var snapshot = _cluster.Snapshot;
 
-        // The packets of foca carry no metadata, so no member there can say that it has an ownership.
-        var hasMetadata = _member.Options is { HasMessages: true };
+        // Without syncs, as with foca's packets, a member never learns whether an older member has an ownership.
+        var hasMetadata = _member.Options is { Config.Syncs: true };
         var members = (_choice with { NeedsOwnership = _needsOwnership && hasMetadata }).From(snapshot);
 
         if (_placeBy == PlacementKey.Name)

@@ -63,13 +63,17 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     public void WaitForOthers(JobView view) => OthersEndAt = view.Elapsed + options.SettleTime;
 
     /// <summary>
-    /// Whether a member may have the job. A member without a lease also counts those whose metadata is missing until its first sync has ended, and all
+    /// Whether a member may have the job. A member without a lease also counts those whose metadata is missing until a sync has ended, and all
     /// members if its wire protocol carries no offers.
     /// </summary>
     private bool MayRunAt(NodeIdentity member, JobView view, Election election) =>
         job.MayRunAt(view.Snapshot.GetMetadata(member))
         || !view.Member.HasChannels
-        || (election is Election.ByAge && view.Member.AwaitsSync && !view.Snapshot.HasMetadataOf(member));
+        || (
+            election is Election.ByAge
+            && (view.Member.AwaitsSync || !view.Member.HasSyncs)
+            && !view.Snapshot.HasMetadataOf(member)
+        );
 
     /// <summary>
     /// Delays the next run if an older member may have run the job without a lease.
