@@ -125,8 +125,10 @@ internal sealed partial class GuideRun(
         Transcript.Add($"$ {step.Command}");
         var where = step.IsInClone ? workplace.Clone : _folder;
         var command = await BuildIfNeededAsync(step.Command, where);
-        // A service logs the first text, and the console program of the library's tutorial prints the second.
-        string[] readyTexts = DotnetRun().IsMatch(command) ? ["Application started", "Listening at"] : [""];
+        // A service logs the first text, the console program of the library's tutorial prints the second, and an AppHost logs the third.
+        string[] readyTexts = DotnetRun().IsMatch(command)
+            ? ["Application started", "Listening at", "Login to the dashboard"]
+            : [""];
         await _terminals.StartAsync(shell.InBackground(command, where), readyTexts);
     }
 
