@@ -266,11 +266,17 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
                     Member = PageMember.Of(request.Snapshot, member.Identity),
                 }
             );
+
+            // Only a real member can send the list of jobs that the reports refer to.
+            var own = request.Reports[0] with
+            {
+                Member = PageMember.Of(real.Snapshot, real.Identity),
+            };
             return Page.ReadAsync(
                 request with
                 {
                     Snapshot = real.Snapshot,
-                    Reports = [.. reports],
+                    Reports = [own, .. reports],
                 },
                 cancellationToken
             );
