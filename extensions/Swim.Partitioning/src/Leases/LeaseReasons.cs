@@ -40,7 +40,7 @@ internal static class LeaseReasons
             ),
             Verdict.VotersSilent { silent: var silent } => new(
                 null,
-                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member's messages do not reach. {Outlook(settings)}",
+                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach. {Outlook(settings)}",
                 IsStuck: true
             ),
             Verdict.VotersCutOff { running: var running } => CutOffFrom([.. running], members.Snapshot),

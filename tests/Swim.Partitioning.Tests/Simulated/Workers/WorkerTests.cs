@@ -66,7 +66,7 @@ public sealed class WorkerTests
 
         Assert.True(_workers.AreAllRunning);
         Assert.Equal(0, _workers.CountAt(all[0]) + _workers.CountAt(all[1]));
-        Assert.Contains("messages do not reach", all[0].Hint(SwimHintKind.WorkerTrouble)!.Text);
+        Assert.Contains("cannot reach", all[0].Hint(SwimHintKind.WorkerTrouble)!.Text);
     }
 
     [Fact]
