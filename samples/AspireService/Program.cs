@@ -5,9 +5,8 @@ var builder = WebApplication.CreateBuilder(args);
 builder.AddSwim();
 
 var app = builder.Build();
-app.MapGet(
-    "/peers",
-    (ISwimCluster cluster) => cluster.Members.Select(peer => peer.Identity.EndPoint.ToString())
+app.MapGet("/peers", (ISwimCluster cluster) =>
+    cluster.Members.Select(peer => peer.Identity.EndPoint.ToString())
 );
 app.MapHealthChecks("/health");
 app.MapSwim("/swim");

@@ -12,10 +12,7 @@ var codec = new SwimIdentityCodec<Server>(
 );
 
 // As in foca, a member that was declared down can then come back only under a new identity.
-var config = SwimConfig.Lan() with
-{
-    DownIsFinal = true,
-};
+var config = SwimConfig.Lan() with { DownIsFinal = true };
 
 var network = new MemoryNetwork<Server> { Notified = Print };
 network.Join(new(new Server("alice", 1), config, codec, randomSeed: 1));

@@ -8,9 +8,8 @@ builder.Services.AddHealthChecks().AddSwim();
 
 var app = builder.Build();
 
-app.MapGet(
-    "/peers",
-    (ISwimCluster cluster) => cluster.Members.Select(peer => peer.Identity.EndPoint.ToString())
+app.MapGet("/peers", (ISwimCluster cluster) =>
+    cluster.Members.Select(peer => peer.Identity.EndPoint.ToString())
 );
 app.MapHealthChecks("/health");
 app.MapHealthChecks("/ready", new() { ResultStatusCodes = { [HealthStatus.Degraded] = 503 } });

@@ -13,9 +13,8 @@ public sealed class LoginLimit : IRateLimiterPolicy<string>
         httpContext.Request.Query["handler"].Contains("LogIn", StringComparer.OrdinalIgnoreCase)
             ? httpContext
                 .GetSwimRateLimit("shop logins")
-                .GetFixedWindowLimiter(
-                    $"{httpContext.Connection.RemoteIpAddress}",
-                    _ => new() { PermitLimit = 5, Window = TimeSpan.FromMinutes(1) }
+                .GetFixedWindowLimiter($"{httpContext.Connection.RemoteIpAddress}", _ =>
+                    new() { PermitLimit = 5, Window = TimeSpan.FromMinutes(1) }
                 )
             : RateLimitPartition.GetNoLimiter("other requests");
 

@@ -179,10 +179,8 @@ async Task RegisterSeedsAsync()
     void AddSeeds(IServiceCollection services) =>
         services
             .AddSwim(options => options.ClusterName = "orders")
-            .AddDatabaseSeeds(
-                SqliteFactory.Instance,
-                database,
-                options => options.Lifetime = TimeSpan.FromHours(1)
+            .AddDatabaseSeeds(SqliteFactory.Instance, database, options =>
+                options.Lifetime = TimeSpan.FromHours(1)
             );
 }
 

@@ -141,9 +141,8 @@ public sealed class DoctorTests
         await using var first = await TestHost.StartMemberAsync();
         await using var second = await TestHost.StartMemberAsync(first.Cluster);
         await Acquaintance.WaitAsync([first.Cluster, second.Cluster]);
-        Array.ForEach(
-            [first, second],
-            host => host.Cluster.GetContext().Checks.Set(ProductionCheck.NoAffinity, "Call it.")
+        Array.ForEach([first, second], host =>
+            host.Cluster.GetContext().Checks.Set(ProductionCheck.NoAffinity, "Call it.")
         );
 
         var view = await new Doctor(first.Cluster, TimeProvider.System)

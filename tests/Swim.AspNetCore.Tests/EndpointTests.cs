@@ -60,9 +60,8 @@ public sealed class EndpointTests : TwoMembers
             await events.UntilAsync("the second is up", (_, data) => Tells(data, "member-up", second));
         }
 
-        Assert.Contains(
-            (await server.GetAsync("events")).EnumerateArray(),
-            occurred => occurred.Text("identity") == second.Identity.ToString()
+        Assert.Contains((await server.GetAsync("events")).EnumerateArray(), occurred =>
+            occurred.Text("identity") == second.Identity.ToString()
         );
 
         var probe = (await server.GetAsync("probes"))
@@ -77,9 +76,8 @@ public sealed class EndpointTests : TwoMembers
             Deadline.Generous.TotalMilliseconds
         );
 
-        var ping = Assert.Single(
-            (await server.GetAsync("messages")).EnumerateArray(),
-            kind => kind.Text("kind") == "ping"
+        var ping = Assert.Single((await server.GetAsync("messages")).EnumerateArray(), kind =>
+            kind.Text("kind") == "ping"
         );
         Assert.InRange(ping.GetProperty("packetsSent").GetInt64(), 1, long.MaxValue);
     }
@@ -273,9 +271,8 @@ public sealed class EndpointTests : TwoMembers
         await using var server = await DashboardServer.StartAsync(Nodes[0], new() { AllowControl = true });
         using var events = await EventReader.OpenAsync(server);
         await Nodes[0].DisposeAsync();
-        var last = await events.UntilAsync(
-            "that it left",
-            (_, data) => data.GetProperty("status").GetProperty("hasLeft").GetBoolean()
+        var last = await events.UntilAsync("that it left", (_, data) =>
+            data.GetProperty("status").GetProperty("hasLeft").GetBoolean()
         );
         Assert.Equal("defunct", last.GetProperty("status").Text("connection"));
 
@@ -298,9 +295,8 @@ public sealed class EndpointTests : TwoMembers
         var endpoints = ((IEndpointRouteBuilder)app)
             .DataSources.SelectMany(source => source.Endpoints)
             .ToList();
-        Assert.Contains(
-            endpoints,
-            endpoint => ((RouteEndpoint)endpoint).RoutePattern.RawText == "/swim/leave"
+        Assert.Contains(endpoints, endpoint =>
+            ((RouteEndpoint)endpoint).RoutePattern.RawText == "/swim/leave"
         );
         Assert.All(endpoints, endpoint => Assert.Equal("mark", endpoint.Metadata.GetMetadata<string>()));
     }

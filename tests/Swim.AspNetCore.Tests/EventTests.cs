@@ -20,9 +20,8 @@ public sealed class EventTests
         Assert.Equal(("snapshot", 2), (name, all.GetProperty("members").GetArrayLength()));
 
         _cluster.Join(FakeCluster.IdentityOf(2));
-        var update = await events.UntilAsync(
-            "the event comes",
-            (name, data) => name == "update" && data.GetProperty("events").GetArrayLength() > 0
+        var update = await events.UntilAsync("the event comes", (name, data) =>
+            name == "update" && data.GetProperty("events").GetArrayLength() > 0
         );
         var row = Assert.Single(update.GetProperty("members").EnumerateArray());
         Assert.Equal("10.1.0.3:7946", row.Text("endpoint"));
@@ -50,9 +49,8 @@ public sealed class EventTests
 
         async Task AssertToldAsync(string status, string kind, string cause)
         {
-            var update = await events.UntilAsync(
-                $"{kind} comes",
-                (_, data) => data.GetProperty("members").GetArrayLength() > 0
+            var update = await events.UntilAsync($"{kind} comes", (_, data) =>
+                data.GetProperty("members").GetArrayLength() > 0
             );
             Assert.Equal(status, update.GetProperty("members")[0].Text("status"));
             var occurred = Assert.Single(update.GetProperty("events").EnumerateArray());

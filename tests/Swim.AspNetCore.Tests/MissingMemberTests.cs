@@ -16,9 +16,8 @@ public sealed class MissingMemberTests
         using var response = await client.GetAsync($"{host.Url}/swim/status", Deadline.Token);
 
         Assert.Equal(HttpStatusCode.InternalServerError, response.StatusCode);
-        Assert.Contains(
-            host.Log.Of("Microsoft.AspNetCore.Server.Kestrel"),
-            entry => $"{entry.Exception?.Message}".Contains("builder.Services.AddSwim()")
+        Assert.Contains(host.Log.Of("Microsoft.AspNetCore.Server.Kestrel"), entry =>
+            $"{entry.Exception?.Message}".Contains("builder.Services.AddSwim()")
         );
     }
 

@@ -13,9 +13,8 @@ public sealed class RosterTests
 
     public RosterTests()
     {
-        _roster = new Roster(
-            TimeProvider.System,
-            update => _events.AddRange(update.Event is { } told ? [told] : [])
+        _roster = new Roster(TimeProvider.System, update =>
+            _events.AddRange(update.Event is { } told ? [told] : [])
         );
         _roster.Apply(_cluster.Resynchronization);
     }
@@ -250,9 +249,8 @@ public sealed class RosterTests
                 .Order(),
             _roster.Others.Select(row => (row.Identity, row.Status, row.Incarnation)).Order()
         );
-        Assert.All(
-            Enum.GetValues<MemberStatus>(),
-            status => Assert.Equal(known.Count(record => record.Status == status), _roster.CountOf(status))
+        Assert.All(Enum.GetValues<MemberStatus>(), status =>
+            Assert.Equal(known.Count(record => record.Status == status), _roster.CountOf(status))
         );
     }
 

@@ -27,12 +27,10 @@ public sealed class SharingTests : IAsyncDisposable
 
         using var events = await EventReader.OpenAsync(server);
         await _node.UpdateTagsAsync(new Dictionary<string, string> { ["zone"] = "us" }, Deadline.Token);
-        await events.UntilAsync(
-            "the tag changed",
-            (_, data) =>
-                data.GetProperty("members")
-                    .EnumerateArray()
-                    .Any(row => row.GetProperty("tags").Text("zone") == "us")
+        await events.UntilAsync("the tag changed", (_, data) =>
+            data.GetProperty("members")
+                .EnumerateArray()
+                .Any(row => row.GetProperty("tags").Text("zone") == "us")
         );
     }
 

@@ -50,8 +50,7 @@ internal static class Instructions
         _ = prctl(SetPtracer, counter.Id);
         counter.StandardInput.Close();
         Marshal.PrelinkAll(typeof(Instructions));
-        _ =
-            counter.StandardOutput.ReadLine()
+        _ = counter.StandardOutput.ReadLine()
             ?? throw new InvalidOperationException("This process may not be traced.");
         Action mark = () => _ = raise(Mark);
 

@@ -77,10 +77,8 @@ internal sealed class Modes
             Catalog.Works.ContainsKey
         );
         var members = _options.Number("--members", 1, 10_000_000);
-        var other = _options.Text(
-            "--against",
-            "a folder with Swim.Benchmarks.dll",
-            folder => File.Exists($"{folder}/Swim.Benchmarks.dll")
+        var other = _options.Text("--against", "a folder with Swim.Benchmarks.dll", folder =>
+            File.Exists($"{folder}/Swim.Benchmarks.dll")
         );
         var plot = _options.Text("--plot", "the name of an SVG file");
         var countsInstructions = _options.Flag("--instructions");
@@ -136,10 +134,8 @@ internal sealed class Modes
 
     private string[] Systems(string[] known) =>
         _options
-            .Text(
-                "--systems",
-                $"some of {string.Join(',', known)}",
-                list => list.Split(',').All(known.Contains)
+            .Text("--systems", $"some of {string.Join(',', known)}", list =>
+                list.Split(',').All(known.Contains)
             )
             ?.Split(',')
         ?? known;
@@ -148,8 +144,7 @@ internal sealed class Modes
     {
         var nodes = _options.Number("--nodes", 3, 1000) ?? 200;
         var seconds = _options.Number("--seconds", 10, SecondsOfDay) ?? 300;
-        var tool =
-            _options.Text("--tool", "the file of the tool")
+        var tool = _options.Text("--tool", "the file of the tool")
             ?? Path.Combine(AppContext.BaseDirectory, BuiltTool);
         string[] toolOptions = _options.Flag("--no-dashboard") ? ["--no-dashboard"] : [];
         _options.RefuseOthers();
@@ -223,10 +218,8 @@ internal sealed class Modes
 
     private Task<int> Footprint()
     {
-        var folder = _options.Text(
-            "--app",
-            $"a folder with a build of {FootprintProgram.Name}",
-            path => File.Exists(FootprintProgram.PathIn(path))
+        var folder = _options.Text("--app", $"a folder with a build of {FootprintProgram.Name}", path =>
+            File.Exists(FootprintProgram.PathIn(path))
         );
         var starts = _options.Number("--starts", 1, 100);
         _options.RefuseOthers();

@@ -19,9 +19,8 @@ public sealed class AccessPageTests(Chromium browser) : IClassFixture<Chromium>,
         await browser.ClosePagesAsync();
 
         // The browser logs each refused request, and these tests are about refusals.
-        Assert.All(
-            browser.Faults,
-            fault => Assert.Matches("the server responded with a status of 40[13]", fault)
+        Assert.All(browser.Faults, fault =>
+            Assert.Matches("the server responded with a status of 40[13]", fault)
         );
     }
 

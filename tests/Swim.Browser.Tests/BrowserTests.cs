@@ -190,9 +190,8 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
         string[] join = seed is null ? [] : ["--join", seed.EndPoint];
         var process = AgentProcess.Start(["--bind", "127.0.0.1:0", "--config", "local", .. join, .. more]);
         _agents.Add(process);
-        var listening = await process.UntilAsync(
-            "it serves its dashboard",
-            entry => entry.Name == "dashboard"
+        var listening = await process.UntilAsync("it serves its dashboard", entry =>
+            entry.Name == "dashboard"
         );
         return new RunningAgent(process, listening.EndPoint, listening.Line.Text("link")!);
     }

@@ -28,9 +28,8 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
 
         foreach (var dashboard in shop.Dashboards)
         {
-            await dashboard.UntilAsync(
-                "pages",
-                list => list[0].Items("troubles").Count == 2 && list[1].Items("troubles").Count == 1
+            await dashboard.UntilAsync("pages", list =>
+                list[0].Items("troubles").Count == 2 && list[1].Items("troubles").Count == 1
             );
             await Browser.ClosePagesAsync();
             page = await Browser.OpenAsync($"{dashboard.Page}");
@@ -71,9 +70,8 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
     [Fact]
     public async Task Hostile_names_errors_topics_keys_and_values_stay_text_and_the_buttons_work()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 1,
-            swim => Shop.AddJob(swim.AddOwnership(), "<b>job</b>\u202E", "0 3 1 1 *")
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            Shop.AddJob(swim.AddOwnership(), "<b>job</b>\u202E", "0 3 1 1 *")
         );
         shop.Work["<b>job</b>\u202E"] = _ => throw new IOException(Shop.Hostile);
         using var topic = shop.Bare.Messenger.Subscribe("<b>topic</b>\u202E");
@@ -150,16 +148,14 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
     private static async Task UseAsync(Shop shop)
     {
         var agent = shop.Dashboards[^1];
-        await agent.UntilAsync(
-            "pages/jobs",
-            page => page.HasRow("jobs", "import", "ok") && page.Rows("runs").Count >= 4
+        await agent.UntilAsync("pages/jobs", page =>
+            page.HasRow("jobs", "import", "ok") && page.Rows("runs").Count >= 4
         );
         await shop.Get<HybridCache>(0).RemoveAsync("tea", Deadline.Token);
         await shop.Get<ISwimMessenger>(0).PublishAsync("orders", "tea", Deadline.Token);
         await shop.Bare.SetStateAsync("flags/checkout", "on", TimeSpan.FromHours(3), Deadline.Token);
-        await agent.UntilAsync(
-            "pages",
-            list => list.EnumerateArray().Count(one => one.Items("troubles").Count == 0) == All.Length
+        await agent.UntilAsync("pages", list =>
+            list.EnumerateArray().Count(one => one.Items("troubles").Count == 0) == All.Length
         );
     }
 
@@ -186,9 +182,8 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
         }
 
         await shop.Dashboards[^1]
-            .UntilAsync(
-                "pages",
-                list => list.EnumerateArray().Count(one => one.Items("troubles").Count > 0) == All.Length - 1
+            .UntilAsync("pages", list =>
+                list.EnumerateArray().Count(one => one.Items("troubles").Count > 0) == All.Length - 1
             );
         return unread;
     }
@@ -268,10 +263,7 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
             );
 
             // Only a real member can send the list of jobs that the reports refer to.
-            var own = request.Reports[0] with
-            {
-                Member = PageMember.Of(real.Snapshot, real.Identity),
-            };
+            var own = request.Reports[0] with { Member = PageMember.Of(real.Snapshot, real.Identity) };
             return Page.ReadAsync(
                 request with
                 {

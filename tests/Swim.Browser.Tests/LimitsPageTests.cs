@@ -13,9 +13,8 @@ public sealed class LimitsPageTests(Chromium browser) : PageTests(browser)
         await Acquaintance.WaitAsync([first.Cluster, second.Cluster]);
         await Task.WhenAll(UseLimitsAsync(first), UseLimitsAsync(second));
         await using var server = await DashboardServer.StartAsync(first.Cluster, new());
-        await server.UntilAsync(
-            "pages/limits",
-            json => json.Items("tables").SelectMany(table => table.Items("rows")).Count(HasStart) == 6
+        await server.UntilAsync("pages/limits", json =>
+            json.Items("tables").SelectMany(table => table.Items("rows")).Count(HasStart) == 6
         );
 
         var page = await Browser.OpenAsync($"{server.Page}", height: 600);

@@ -16,12 +16,10 @@ public sealed class PresencePageTests(Chromium browser) : PageTests(browser)
             first.Cluster,
             new() { AllowControl = true }
         );
-        await server.UntilAsync(
-            "pages/presence",
-            json =>
-                json.Items("tables")
-                    .SelectMany(table => table.Items("rows"))
-                    .Count(row => row.GetProperty("users").GetInt32() == 3) == 3
+        await server.UntilAsync("pages/presence", json =>
+            json.Items("tables")
+                .SelectMany(table => table.Items("rows"))
+                .Count(row => row.GetProperty("users").GetInt32() == 3) == 3
         );
 
         var page = await Browser.OpenAsync($"{server.Page}", height: 600);

@@ -128,13 +128,11 @@ public sealed class ConfigPresetTests
     [InlineData(int.MinValue)]
     public void A_cluster_has_at_least_one_member(int clusterSize)
     {
-        Assert.Throws<ArgumentOutOfRangeException>(
-            nameof(clusterSize),
-            () => SwimConfig.FocaLan(clusterSize)
+        Assert.Throws<ArgumentOutOfRangeException>(nameof(clusterSize), () =>
+            SwimConfig.FocaLan(clusterSize)
         );
-        Assert.Throws<ArgumentOutOfRangeException>(
-            nameof(clusterSize),
-            () => SwimConfig.FocaWan(clusterSize)
+        Assert.Throws<ArgumentOutOfRangeException>(nameof(clusterSize), () =>
+            SwimConfig.FocaWan(clusterSize)
         );
     }
 

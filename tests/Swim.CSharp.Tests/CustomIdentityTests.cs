@@ -21,30 +21,25 @@ public sealed class CustomIdentityTests
             }
         );
         string[] names = ["a", "the second", "Größe", new string('z', 60)];
-        var nodes = Array.ConvertAll(
-            names,
-            name => recorded.Add(new(new(name, 1), config, NamedCodec.Instance, 7), 7)
+        var nodes = Array.ConvertAll(names, name =>
+            recorded.Add(new(new(name, 1), config, NamedCodec.Instance, 7), 7)
         );
         recorded.Cluster.Run(10);
         Assert.All(nodes, node => Assert.Equal(3, node.Instance.MemberCount));
 
         nodes[3].Freeze(20);
         recorded.Cluster.Run(20);
-        Assert.All(
-            nodes[..3],
-            node => Assert.Contains(Down(new NamedIdentity(names[3], 1)), node.Instance.MembershipState)
+        Assert.All(nodes[..3], node =>
+            Assert.Contains(Down(new NamedIdentity(names[3], 1)), node.Instance.MembershipState)
         );
         nodes[0].Instance.SetConfig(config with { MaxTransmissions = 2, PeriodicGossip = null });
         recorded.Cluster.Run(10);
         var back = new NamedIdentity(names[3], life);
         Assert.Equal(back, nodes[3].Instance.Identity);
-        Assert.All(
-            nodes[..3],
-            node =>
-                Assert.Contains(
-                    node.Instance.Members,
-                    one => one.Identity == back && one.Status == MemberStatus.Alive
-                )
+        Assert.All(nodes[..3], node =>
+            Assert.Contains(node.Instance.Members, one =>
+                one.Identity == back && one.Status == MemberStatus.Alive
+            )
         );
         recorded.AssertReplays();
     }

@@ -26,9 +26,8 @@ public sealed class HandleDataFuzzTests
             driver.Timers().ForEach(due => driver.Instance.HandleTimer(due.Timer, driver.Runtime));
         }
 
-        Assert.All(
-            [SwimError.None, SwimError.Decode, SwimError.CustomBroadcast],
-            error => Assert.Contains(error, errors)
+        Assert.All([SwimError.None, SwimError.Decode, SwimError.CustomBroadcast], error =>
+            Assert.Contains(error, errors)
         );
     }
 }

@@ -15,13 +15,11 @@ public sealed class MisuseTests
     [Fact]
     public void A_missing_argument_is_named()
     {
-        AssertMissing(
-            "identity",
-            () => _ = new SwimInstance<NamedIdentity>(null!, Config, NamedCodec.Instance, 1)
+        AssertMissing("identity", () =>
+            _ = new SwimInstance<NamedIdentity>(null!, Config, NamedCodec.Instance, 1)
         );
-        AssertMissing(
-            "codec",
-            () => _ = new SwimInstance<NamedIdentity>(Alice, Config, (NamedCodec)null!, 1)
+        AssertMissing("codec", () =>
+            _ = new SwimInstance<NamedIdentity>(Alice, Config, (NamedCodec)null!, 1)
         );
         AssertMissing("handler", () => _ = new Driver(handler: null!));
         AssertMissing("endPoint", () => _ = new NodeIdentity(null!, 1));
@@ -63,9 +61,8 @@ public sealed class MisuseTests
         Assert.Throws<ArgumentException>("peer", () => instance.StreamFailed(default, runtime));
         Assert.Throws<ArgumentException>("peer", () => instance.PortClosed(default, runtime));
         Assert.Throws<ArgumentException>("timer", () => instance.HandleTimer(default, runtime));
-        Assert.Throws<ArgumentException>(
-            "member",
-            () => instance.ApplyMany([Alive(Peer), default], true, runtime)
+        Assert.Throws<ArgumentException>("member", () =>
+            instance.ApplyMany([Alive(Peer), default], true, runtime)
         );
         Assert.Throws<ArgumentException>(() =>
             instance.ApplyMany([Alive(Peer), new(At(3), 0, (MemberStatus)3, null)], true, runtime)
@@ -82,13 +79,10 @@ public sealed class MisuseTests
             new(Peer, 0, MemberStatus.Suspect, new(default)),
         ];
 
-        Assert.All(
-            wrong,
-            record =>
-                Assert.Throws<ArgumentException>(
-                    "member",
-                    () => _driver.Instance.ApplyMany([record], true, _driver.Runtime)
-                )
+        Assert.All(wrong, record =>
+            Assert.Throws<ArgumentException>("member", () =>
+                _driver.Instance.ApplyMany([record], true, _driver.Runtime)
+            )
         );
         Assert.Empty(_driver.Instance.MembershipState);
     }

@@ -69,17 +69,15 @@ public sealed class OwnCodecTests
             reader => new(reader.ReadString(), 1)
         );
 
-        Assert.Contains(
-            SwimCodecCheck.FindFaults(codec, Named),
-            fault => fault.Contains("loses MemberRecord.Identity")
+        Assert.Contains(SwimCodecCheck.FindFaults(codec, Named), fault =>
+            fault.Contains("loses MemberRecord.Identity")
         );
     }
 
     [Fact]
     public void The_check_needs_two_identities() =>
-        Assert.Throws<ArgumentException>(
-            "identities",
-            () => SwimCodecCheck.FindFaults(Ready, Named[0], Named[0])
+        Assert.Throws<ArgumentException>("identities", () =>
+            SwimCodecCheck.FindFaults(Ready, Named[0], Named[0])
         );
 
     [Fact]
@@ -133,13 +131,11 @@ public sealed class OwnCodecTests
         var format = new PacketCodec<NodeIdentity>(NodeIdentityCodec.Instance);
         var (pair, node) = (Tuple.Create(1, 1), new NodeIdentity(IPEndPoint.Parse("10.0.0.1:1"), 1));
 
-        Assert.All(
-            Enum.GetValues<MessageKind>(),
-            kind =>
-                Assert.Equal(
-                    format.HeaderSize(new(node, 0, node, kind, node, 0, 0)),
-                    sizes.HeaderSize(new(pair, 0, pair, kind, pair, 0, 0))
-                )
+        Assert.All(Enum.GetValues<MessageKind>(), kind =>
+            Assert.Equal(
+                format.HeaderSize(new(node, 0, node, kind, node, 0, 0)),
+                sizes.HeaderSize(new(pair, 0, pair, kind, pair, 0, 0))
+            )
         );
         Assert.Equal(
             format.MemberSize(MemberRecord.alive(node, 0)),

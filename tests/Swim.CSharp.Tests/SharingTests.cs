@@ -213,9 +213,8 @@ public sealed class SharingTests
             () => _instance.AnswerEvent(Event("name", Peer), default, _runtime),
         ];
 
-        Assert.All(
-            operations,
-            operation => Assert.Equal(SwimError.NotConnected, Assert.Throws<SwimException>(operation).Error)
+        Assert.All(operations, operation =>
+            Assert.Equal(SwimError.NotConnected, Assert.Throws<SwimException>(operation).Error)
         );
         AssertNothingHappened();
     }

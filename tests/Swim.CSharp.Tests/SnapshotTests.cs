@@ -121,10 +121,12 @@ public sealed class SnapshotTests
             {
                 for (ushort next = 1; next < 60_000 && Volatile.Read(ref looks) < 3000; next++)
                 {
-                    var updates = Array.ConvertAll(
-                        crowd,
-                        one => new MemberRecord<NodeIdentity>(one.Identity, next, MemberStatus.Alive, null)
-                    );
+                    var updates = Array.ConvertAll(crowd, one => new MemberRecord<NodeIdentity>(
+                        one.Identity,
+                        next,
+                        MemberStatus.Alive,
+                        null
+                    ));
                     driver.Receive(
                         Wire.Of(
                             Header(MessageKind.Gossip, crowd[0].Identity, driver.Instance.Identity),

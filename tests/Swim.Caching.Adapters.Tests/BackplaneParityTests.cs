@@ -142,21 +142,14 @@ public sealed class BackplaneParityTests : IAsyncDisposable
     public async Task Caches_of_other_names_or_channel_prefixes_stay_apart(string backplane)
     {
         var longName = new string('ü', 100);
-        var writer = await StartAsync(
-            backplane,
-            swim => [swim.AddCache(), swim.AddCache(name: "b"), swim.AddCache(name: longName)]
+        var writer = await StartAsync(backplane, swim =>
+            [swim.AddCache(), swim.AddCache(name: "b"), swim.AddCache(name: longName)]
         );
-        var reader = await StartAsync(
-            backplane,
-            swim => [swim.AddCache(), swim.AddCache(name: "b"), swim.AddCache(name: longName)]
+        var reader = await StartAsync(backplane, swim =>
+            [swim.AddCache(), swim.AddCache(name: "b"), swim.AddCache(name: longName)]
         );
-        var staging = await StartAsync(
-            backplane,
-            swim =>
-                [
-                    swim.AddCache(name: longName)
-                        .WithOptions(options => options.BackplaneChannelPrefix = "staging"),
-                ]
+        var staging = await StartAsync(backplane, swim =>
+            [swim.AddCache(name: longName).WithOptions(options => options.BackplaneChannelPrefix = "staging")]
         );
         await reader.Cache(longName).HearsAsync(writer.Cache(longName));
         IFusionCache[] others = [reader.Cache(), reader.Cache("b"), staging.Cache(longName)];

@@ -234,9 +234,8 @@ public sealed class OutputCacheTests : IAsyncDisposable
         );
         app.UseOutputCache();
         app.MapGet("/plain/page", () => _data);
-        app.MapGet(
-                "/{page}",
-                () => Interlocked.Exchange(ref _render, null)?.HoldAsync(_data) ?? Task.FromResult(_data)
+        app.MapGet("/{page}", () =>
+                Interlocked.Exchange(ref _render, null)?.HoldAsync(_data) ?? Task.FromResult(_data)
             )
             .CacheOutput(policy => policy.Expire(TimeSpan.FromHours(1)).AddPolicy<PageTags>());
         app.MapDelete("/{tag}", (string tag, IOutputCacheStore store) => store.EvictByTagAsync(tag, default));

@@ -6,12 +6,10 @@ namespace Swim.Caching.Tests;
 /// <summary>Reads by the overload of .NET 11 whose factory gets the context of its entry. The suite is compiled for .NET 10, so it uses reflection.</summary>
 internal static class ContextReading
 {
-    private static readonly MethodInfo? Overload = Array.Find(
-        typeof(HybridCache).GetMethods(),
-        method =>
-            method.GetParameters() is [var key, var factory, _, _, _]
-            && key.ParameterType == typeof(string)
-            && factory.ParameterType.GenericTypeArguments is [{ Name: "HybridCacheEntryContext" }, _, _]
+    private static readonly MethodInfo? Overload = Array.Find(typeof(HybridCache).GetMethods(), method =>
+        method.GetParameters() is [var key, var factory, _, _, _]
+        && key.ParameterType == typeof(string)
+        && factory.ParameterType.GenericTypeArguments is [{ Name: "HybridCacheEntryContext" }, _, _]
     );
 
     /// <summary><c>.ci/net11</c> sets this variable, so that the other tests check the rules for this overload too.</summary>

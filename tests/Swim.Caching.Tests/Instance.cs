@@ -79,9 +79,8 @@ internal sealed class Instance : TestHost
     }
 
     public static Task KnowEachOtherAsync(Instance one, Instance other) =>
-        Acquaintance.WaitAsync(
-            [one.Cluster, other.Cluster],
-            said => said.Tags.ContainsKey(one.Backplane.Topic)
+        Acquaintance.WaitAsync([one.Cluster, other.Cluster], said =>
+            said.Tags.ContainsKey(one.Backplane.Topic)
         );
 
     /// <summary>The sum of a metric for one cache.</summary>

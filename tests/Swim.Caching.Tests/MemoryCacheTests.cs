@@ -58,14 +58,11 @@ public sealed class MemoryCacheTests
     )
     {
         await using var only = await Instance.StartAsync();
-        only.Memory.GetOrCreate(
-            "a1",
-            _ =>
-            {
-                only.Memory.Remove(removed);
-                return "old";
-            }
-        );
+        only.Memory.GetOrCreate("a1", _ =>
+        {
+            only.Memory.Remove(removed);
+            return "old";
+        });
         Assert.Equal(kept, only.Memory.Get("a1"));
     }
 

@@ -82,9 +82,8 @@ public sealed class MemoryClockTests
 
         var copy = MemoryClock.AddTo(options);
 
-        Assert.All(
-            properties,
-            property => Assert.NotEqual(property.GetValue(defaults), property.GetValue(copy))
+        Assert.All(properties, property =>
+            Assert.NotEqual(property.GetValue(defaults), property.GetValue(copy))
         );
         Assert.All(properties, property => Assert.Equal(property.GetValue(options), property.GetValue(copy)));
     }

@@ -63,10 +63,8 @@ public sealed class RedisTests : IAsyncLifetime
 
         await first.Cache.RemoveAsync(keys, Deadline.Token);
         await second.AppliesAsync(keys.Count);
-        await Parallel.ForEachAsync(
-            keys,
-            Concurrently,
-            async (key, _) => await second.LoadsAsync(key, "new")
+        await Parallel.ForEachAsync(keys, Concurrently, async (key, _) =>
+            await second.LoadsAsync(key, "new")
         );
 
         Assert.Equal("old", await second.GetAsync("kept", "new"));
@@ -85,22 +83,18 @@ public sealed class RedisTests : IAsyncLifetime
         var source = new ConcurrentDictionary<string, string>();
         var keys = Enumerable.Range(0, 600).Select(number => $"{(char)('\u0100' + number)}1").ToList();
 
-        await Parallel.ForEachAsync(
-            keys.Index(),
-            Concurrently,
-            async (one, token) =>
+        await Parallel.ForEachAsync(keys.Index(), Concurrently, async (one, token) =>
+        {
+            var writing = WriteTwiceAsync(one.Item, TimeSpan.FromMilliseconds(one.Index % 60), token);
+
+            while (!writing.IsCompleted)
             {
-                var writing = WriteTwiceAsync(one.Item, TimeSpan.FromMilliseconds(one.Index % 60), token);
-
-                while (!writing.IsCompleted)
-                {
-                    await reader.Cache.GetAsync(one.Item, () => LoadAsync(one.Item, one.Index % 7));
-                    await Task.Delay(1, token);
-                }
-
-                await writing;
+                await reader.Cache.GetAsync(one.Item, () => LoadAsync(one.Item, one.Index % 7));
+                await Task.Delay(1, token);
             }
-        );
+
+            await writing;
+        });
 
         // A look-up writes nothing, so only repairs can take old values out of Redis and the memories.
         await using var apart = await StartAsync();

@@ -179,17 +179,14 @@ public sealed class RegistrationTests
         var swim = new ServiceCollection().AddSwim();
 
         Refuses("Name", () => swim.AddClusterCache(options => options.Name = ""));
-        Refuses(
-            "MaxStaleTime",
-            () => swim.AddClusterMemoryCache(options => options.MaxStaleTime = TimeSpan.Zero)
+        Refuses("MaxStaleTime", () =>
+            swim.AddClusterMemoryCache(options => options.MaxStaleTime = TimeSpan.Zero)
         );
-        Refuses(
-            "MaxPartitionTime",
-            () => swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MaxValue)
+        Refuses("MaxPartitionTime", () =>
+            swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MaxValue)
         );
-        Refuses(
-            "MaxPartitionTime",
-            () => swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MinValue)
+        Refuses("MaxPartitionTime", () =>
+            swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MinValue)
         );
         Refuses("serviceKey", () => swim.AddKeyedClusterCache(KeyedService.AnyKey));
 

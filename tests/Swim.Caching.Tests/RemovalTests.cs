@@ -160,9 +160,8 @@ public sealed class RemovalTests
         if (await second.GetAsync("kept", "new") != "old")
         {
             Assert.True(mayBeSkipped, "The memory was cleared, although all removals fit into the buffers.");
-            await Deadline.UntilAsync(
-                WasSkipped,
-                () => "the publisher says that it has skipped the instance"
+            await Deadline.UntilAsync(WasSkipped, () =>
+                "the publisher says that it has skipped the instance"
             );
         }
 

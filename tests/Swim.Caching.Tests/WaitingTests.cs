@@ -96,9 +96,8 @@ public sealed class WaitingTests
                 Task.Run(() => price.ChangeAsync(caches, rounds / prices.Count, token), token)
             )
         );
-        var readers = Array.ConvertAll(
-            caches,
-            cache => Task.Run(() => KeepReadingAsync(cache, prices, changes, token), token)
+        var readers = Array.ConvertAll(caches, cache =>
+            Task.Run(() => KeepReadingAsync(cache, prices, changes, token), token)
         );
         await changes;
 

@@ -55,9 +55,8 @@ public sealed class PacketVectorTests
             file,
             vector => vector.Foca?.Answers.Count > 0,
             vector =>
-                Assert.All(
-                    vector.Foca!.Answers,
-                    answer => Read(vector.Format, answer.Hex, answer.To, answer.Message)
+                Assert.All(vector.Foca!.Answers, answer =>
+                    Read(vector.Format, answer.Hex, answer.To, answer.Message)
                 )
         );
 

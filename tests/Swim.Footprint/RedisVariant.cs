@@ -26,9 +26,8 @@ internal static class RedisVariant
             .AddSignalR()
             .AddStackExchangeRedis(hub => hub.ConnectionFactory = _ => Task.FromResult(redis));
         services.AddRateLimiter(limits =>
-            limits.AddPolicy(
-                Variants.Policy,
-                _ => RedisRateLimitPartition.GetFixedWindowRateLimiter("all", _ => limit)
+            limits.AddPolicy(Variants.Policy, _ =>
+                RedisRateLimitPartition.GetFixedWindowRateLimiter("all", _ => limit)
             )
         );
         services.AddHealthChecks().AddAsyncCheck("redis", PingAsync);

@@ -133,9 +133,8 @@ public sealed class ReadmeTests
         TimeSpan[] refused = [longest + TimeSpan.FromTicks(1), TimeSpan.MaxValue, Timeout.InfiniteTimeSpan];
 
         Assert.Empty((SwimConfig.Simple() with { RemoveDownAfter = longest }).Faults());
-        Assert.All(
-            refused,
-            time => Assert.Single((SwimConfig.Simple() with { RemoveDownAfter = time }).Faults())
+        Assert.All(refused, time =>
+            Assert.Single((SwimConfig.Simple() with { RemoveDownAfter = time }).Faults())
         );
     }
 
@@ -144,9 +143,8 @@ public sealed class ReadmeTests
     {
         var rows = ApiTable.Below(Foca).Where(row => row.Names.Intersect(Operations).Any()).ToList();
         Assert.Equal(Operations.Length, rows.Count);
-        Assert.All(
-            rows,
-            row => Assert.StartsWith("SwimInstance<TIdentity>.", row.Members[0], StringComparison.Ordinal)
+        Assert.All(rows, row =>
+            Assert.StartsWith("SwimInstance<TIdentity>.", row.Members[0], StringComparison.Ordinal)
         );
     }
 

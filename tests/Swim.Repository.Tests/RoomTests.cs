@@ -281,18 +281,15 @@ public sealed class RoomTests
     public void The_rooms_of_a_project_in_fsharp_are_compiled_in_the_order_of_the_table(string name)
     {
         var rooms = Of(name).Compiled.Select(file => file.Split('/') is [_, var room, _, ..] ? room : ".");
-        var runs = rooms.Aggregate(
-            new List<string>(),
-            (runs, room) =>
+        var runs = rooms.Aggregate(new List<string>(), (runs, room) =>
+        {
+            if (runs.LastOrDefault() != room)
             {
-                if (runs.LastOrDefault() != room)
-                {
-                    runs.Add(room);
-                }
-
-                return runs;
+                runs.Add(room);
             }
-        );
+
+            return runs;
+        });
 
         Assert.Equal(Tables[name].Keys, runs);
     }

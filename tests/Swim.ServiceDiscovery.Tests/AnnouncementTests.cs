@@ -37,13 +37,11 @@ public sealed class AnnouncementTests
     public async Task What_is_announced_stays_when_the_service_changes_its_tags()
     {
         await using var peers = new Peers();
-        await using var app = Create(
-            peers,
-            builder =>
-                builder
-                    .Configure(options => options.Tags["zone"] = "eu-1")
-                    .AnnounceService("catalog", "https://10.0.0.1:8443", "http://*:8080")
-                    .AnnounceService("_admin.catalog", "http://*:8081")
+        await using var app = Create(peers, builder =>
+            builder
+                .Configure(options => options.Tags["zone"] = "eu-1")
+                .AnnounceService("catalog", "https://10.0.0.1:8443", "http://*:8080")
+                .AnnounceService("_admin.catalog", "http://*:8081")
         );
         await app.StartAsync(Deadline.Token);
         Assert.Equal(3, TagsOf(app).Count);

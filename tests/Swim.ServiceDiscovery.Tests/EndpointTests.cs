@@ -64,14 +64,12 @@ public sealed class EndpointTests
     {
         await using var peers = new Peers();
         peers.Start(("service.catalog", "http://10.0.0.1:80 https://10.0.0.1:443"));
-        await using var caller = await Caller.StartAsync(
-            peers,
-            services =>
-                services.Configure<ServiceDiscoveryOptions>(options =>
-                {
-                    options.AllowAllSchemes = false;
-                    options.AllowedSchemes = ["https"];
-                })
+        await using var caller = await Caller.StartAsync(peers, services =>
+            services.Configure<ServiceDiscoveryOptions>(options =>
+            {
+                options.AllowAllSchemes = false;
+                options.AllowedSchemes = ["https"];
+            })
         );
         await caller.FindsAsync("http+https://catalog", "https://10.0.0.1/");
         await caller.FindsAsync("catalog", "https://10.0.0.1/");
@@ -171,12 +169,10 @@ public sealed class EndpointTests
     {
         await using var peers = new Peers();
         peers.Start(("service.catalog", "https://10.0.0.1:443"));
-        await using var caller = await Caller.StartAsync(
-            peers,
-            services =>
-                services.AddSwimServiceEndpointProvider(options =>
-                    options.ShouldApplyHostNameMetadata = endpoint => endpoint.EndPoint is UriEndPoint
-                )
+        await using var caller = await Caller.StartAsync(peers, services =>
+            services.AddSwimServiceEndpointProvider(options =>
+                options.ShouldApplyHostNameMetadata = endpoint => endpoint.EndPoint is UriEndPoint
+            )
         );
         await caller.FindsAsync("https://catalog", "https://10.0.0.1/");
         var found = await caller

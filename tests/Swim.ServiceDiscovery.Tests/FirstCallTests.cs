@@ -56,12 +56,10 @@ public sealed class FirstCallTests
         await using var server = await Server.StartAsync(peers, (_, swim) => swim.AnnounceService("catalog"));
         await server.Cluster.WaitWhileJoiningAsync(Deadline.Token);
 
-        await using var caller = await Server.StartAsync(
-            peers,
-            (builder, _) =>
-                AddClient(builder)
-                    .AddSingleton<EarlyCall>()
-                    .AddHostedService(services => services.GetRequiredService<EarlyCall>())
+        await using var caller = await Server.StartAsync(peers, (builder, _) =>
+            AddClient(builder)
+                .AddSingleton<EarlyCall>()
+                .AddHostedService(services => services.GetRequiredService<EarlyCall>())
         );
 
         Assert.Equal(
@@ -78,14 +76,11 @@ public sealed class FirstCallTests
         await using var server = await Server.StartAsync(peers, (_, swim) => swim.AnnounceService("catalog"));
         await server.Cluster.WaitWhileJoiningAsync(Deadline.Token);
         var seeds = new LateSeeds(seed.LocalEndPoint);
-        await using var proxy = Server.Create(
-            peers,
-            (builder, swim) =>
-            {
-                swim.Configure(options => options.Seeds.Clear()).AddSeeds(_ => seeds);
-                AddProxy(builder.Services);
-            }
-        );
+        await using var proxy = Server.Create(peers, (builder, swim) =>
+        {
+            swim.Configure(options => options.Seeds.Clear()).AddSeeds(_ => seeds);
+            AddProxy(builder.Services);
+        });
         proxy.App.Use(
             (context, next) =>
             {

@@ -40,14 +40,11 @@ public sealed class LookupTests
         peers.Start(("service.catalog", "http://10.0.0.1:80"));
         bluePeers.Start(("service.catalog", "http://10.0.0.2:80"));
 
-        await using var caller = await Caller.StartAsync(
-            peers,
-            services =>
-            {
-                services.AddSwim("blue").Configure(bluePeers.Quicken);
-                services.AddSwimServiceEndpointProvider(options => options.Cluster = "blue");
-            }
-        );
+        await using var caller = await Caller.StartAsync(peers, services =>
+        {
+            services.AddSwim("blue").Configure(bluePeers.Quicken);
+            services.AddSwimServiceEndpointProvider(options => options.Cluster = "blue");
+        });
 
         await caller.FindsAsync("http://catalog", "http://10.0.0.2/");
     }

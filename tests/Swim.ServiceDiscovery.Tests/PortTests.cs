@@ -69,18 +69,15 @@ public sealed class PortTests
     public async Task Several_ports_whose_protocols_are_not_known_cause_a_warning()
     {
         await using var peers = new Peers();
-        await using var server = await Server.StartAsync(
-            peers,
-            (builder, swim) =>
+        await using var server = await Server.StartAsync(peers, (builder, swim) =>
+        {
+            swim.AnnounceService("catalog");
+            builder.WebHost.ConfigureKestrel(kestrel =>
             {
-                swim.AnnounceService("catalog");
-                builder.WebHost.ConfigureKestrel(kestrel =>
-                {
-                    kestrel.Listen(IPAddress.Loopback, 0);
-                    kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2);
-                });
-            }
-        );
+                kestrel.Listen(IPAddress.Loopback, 0);
+                kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2);
+            });
+        });
 
         Assert.Contains(string.Join(", ", server.App.Urls), await server.LogsAsync(11));
     }
@@ -90,16 +87,12 @@ public sealed class PortTests
         Action<ISwimBuilder> announce,
         string api,
         string grpc
-    ) =>
-        Server.StartAsync(
-            peers,
-            (builder, swim) =>
-            {
-                announce(swim);
-                builder.Configuration["Kestrel:Endpoints:Api:Url"] = "http://127.0.0.1:0";
-                builder.Configuration["Kestrel:Endpoints:Api:Protocols"] = api;
-                builder.Configuration["Kestrel:Endpoints:Grpc:Url"] = "http://127.0.0.1:0";
-                builder.Configuration["Kestrel:Endpoints:Grpc:Protocols"] = grpc;
-            }
-        );
+    ) => Server.StartAsync(peers, (builder, swim) =>
+        {
+            announce(swim);
+            builder.Configuration["Kestrel:Endpoints:Api:Url"] = "http://127.0.0.1:0";
+            builder.Configuration["Kestrel:Endpoints:Api:Protocols"] = api;
+            builder.Configuration["Kestrel:Endpoints:Grpc:Url"] = "http://127.0.0.1:0";
+            builder.Configuration["Kestrel:Endpoints:Grpc:Protocols"] = grpc;
+        });
 }

@@ -186,17 +186,12 @@ public sealed class ReadinessTests
     )
     {
         await using var peers = new Peers();
-        await using var server = await Server.StartAsync(
-            peers,
-            (builder, swim) =>
-            {
-                swim.AnnounceService("catalog")
-                    .ConfigureReadiness(options => options.Predicate = hasPredicate ? _ => true : null);
-                builder
-                    .Services.AddHealthChecks()
-                    .AddCheck("disk", () => HealthCheckResult.Unhealthy(), [tag]);
-            }
-        );
+        await using var server = await Server.StartAsync(peers, (builder, swim) =>
+        {
+            swim.AnnounceService("catalog")
+                .ConfigureReadiness(options => options.Predicate = hasPredicate ? _ => true : null);
+            builder.Services.AddHealthChecks().AddCheck("disk", () => HealthCheckResult.Unhealthy(), [tag]);
+        });
 
         // The log keeps its order, and this entry comes later.
         await server.LogsAsync(20);
@@ -218,23 +213,20 @@ public sealed class ReadinessTests
     )
     {
         await using var peers = new Peers();
-        await using var server = await Server.StartAsync(
-            peers,
-            (builder, swim) =>
-            {
-                swim.AnnounceService("catalog")
-                    .ConfigureReadiness(options =>
-                        options.Predicate = hasPredicate ? check => check.Name == "b" : null
-                    );
-                builder
-                    .Services.AddHealthChecks()
-                    .AddCheck("a", () => HealthCheckResult.Unhealthy(), [tag])
-                    .AddCheck("b", () => throw new IOException());
+        await using var server = await Server.StartAsync(peers, (builder, swim) =>
+        {
+            swim.AnnounceService("catalog")
+                .ConfigureReadiness(options =>
+                    options.Predicate = hasPredicate ? check => check.Name == "b" : null
+                );
+            builder
+                .Services.AddHealthChecks()
+                .AddCheck("a", () => HealthCheckResult.Unhealthy(), [tag])
+                .AddCheck("b", () => throw new IOException());
 
-                // This check is unhealthy before the member has started, which is when all checks first run.
-                builder.Services.AddHealthChecks().AddSwim(tags: [tag]);
-            }
-        );
+            // This check is unhealthy before the member has started, which is when all checks first run.
+            builder.Services.AddHealthChecks().AddSwim(tags: [tag]);
+        });
 
         await Deadline.UntilAsync(() => server.Tags["not-ready"] == expected, () => $"only {expected} fail");
         Assert.DoesNotContain("swim is unhealthy", await server.LogsAsync(20));
@@ -271,15 +263,11 @@ public sealed class ReadinessTests
         await using var peers = new Peers();
 
         var refusal = await Assert.ThrowsAnyAsync<ArgumentException>(() =>
-            Server.StartAsync(
-                peers,
-                (builder, swim) =>
-                {
-                    builder.Services.AddHealthChecks();
-                    swim.AnnounceService("catalog")
-                        .ConfigureReadiness(options => options.Period = TimeSpan.Zero);
-                }
-            )
+            Server.StartAsync(peers, (builder, swim) =>
+            {
+                builder.Services.AddHealthChecks();
+                swim.AnnounceService("catalog").ConfigureReadiness(options => options.Period = TimeSpan.Zero);
+            })
         );
 
         Assert.Contains("ReadinessOptions.Period", refusal.Message);
@@ -299,15 +287,12 @@ public sealed class ReadinessTests
     }
 
     private static Task<Server> StartAsync(Peers peers, Health health) =>
-        Server.StartAsync(
-            peers,
-            (builder, swim) =>
-            {
-                swim.AnnounceService("catalog")
-                    .ConfigureReadiness(options => options.Period = TimeSpan.FromMilliseconds(20));
-                builder.Services.AddHealthChecks().AddCheck("warm", health);
-            }
-        );
+        Server.StartAsync(peers, (builder, swim) =>
+        {
+            swim.AnnounceService("catalog")
+                .ConfigureReadiness(options => options.Period = TimeSpan.FromMilliseconds(20));
+            builder.Services.AddHealthChecks().AddCheck("warm", health);
+        });
 
     private sealed class Health : IHealthCheck
     {

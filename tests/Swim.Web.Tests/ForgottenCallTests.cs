@@ -62,14 +62,11 @@ public sealed class ForgottenCallTests
         var warnings = await WarningsOfAsync(host);
 
         Assert.Equal(ids, string.Join(' ', warnings.Select(text => text.Split(':')[0])));
-        Assert.All(
-            warnings,
-            text =>
-                Assert.Contains(text.StartsWith("login") ? "PersistKeysToSwim" : "AddInstanceAffinity", text)
+        Assert.All(warnings, text =>
+            Assert.Contains(text.StartsWith("login") ? "PersistKeysToSwim" : "AddInstanceAffinity", text)
         );
-        Assert.DoesNotContain(
-            host.Cluster.Hints,
-            hint => warnings.Exists(text => text.StartsWith(hint.Text))
+        Assert.DoesNotContain(host.Cluster.Hints, hint =>
+            warnings.Exists(text => text.StartsWith(hint.Text))
         );
     }
 

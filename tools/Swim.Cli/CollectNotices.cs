@@ -92,8 +92,8 @@ public sealed class CollectNotices : Microsoft.Build.Utilities.Task
             !folder.Name.Equals(asset.GetMetadata("NuGetPackageVersion"), StringComparison.OrdinalIgnoreCase)
         )
         {
-            folder =
-                folder.Parent ?? throw new DirectoryNotFoundException($"{asset} is in no package's folder.");
+            folder = folder.Parent
+                ?? throw new DirectoryNotFoundException($"{asset} is in no package's folder.");
         }
 
         return folder.FullName;

@@ -36,9 +36,8 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
 
         return typeToConvert == typeof(IPEndPoint)
             ? new Substitute<IPEndPoint, IPEndPoint>(Contract<IPEndPoint>(options), endPoint => endPoint)
-            : new Substitute<IReadOnlyList<IPNetwork>, IPNetwork[]>(
-                Contract<IPNetwork[]>(options),
-                list => [.. list]
+            : new Substitute<IReadOnlyList<IPNetwork>, IPNetwork[]>(Contract<IPNetwork[]>(options), list =>
+                [.. list]
             );
     }
 

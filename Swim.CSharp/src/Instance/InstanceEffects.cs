@@ -93,8 +93,8 @@ internal sealed class InstanceEffects<TIdentity>(
     // Few packets go over streams, and a buffer of their own would be half of the memory of a member.
     private SwimError SendOverStream(in Packet<TIdentity> packet)
     {
-        var buffer =
-            Interlocked.Exchange(ref _spareStreamBuffer, null) ?? new byte[Sending.MaxStreamPacketSize];
+        var buffer = Interlocked.Exchange(ref _spareStreamBuffer, null)
+            ?? new byte[Sending.MaxStreamPacketSize];
         var error = Send(packet, buffer);
         Volatile.Write(ref _spareStreamBuffer, buffer);
         return error;

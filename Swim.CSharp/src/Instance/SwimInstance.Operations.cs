@@ -177,8 +177,7 @@ public sealed partial class SwimInstance<TIdentity>
     {
         ArgumentNullException.ThrowIfNull(runtime);
 
-        var inner =
-            timer.Inner
+        var inner = timer.Inner
             ?? throw new ArgumentException("The timer must be one that Schedule was given.", nameof(timer));
 
         using var _ = Enter();

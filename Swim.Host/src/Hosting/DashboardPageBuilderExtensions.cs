@@ -23,9 +23,8 @@ public static class DashboardPageBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         builder.Services.TryAddSingleton<TPage>();
-        builder.Services.AddKeyedSingleton<IDashboardPage>(
-            builder.Name,
-            (services, _) => services.GetRequiredService<TPage>()
+        builder.Services.AddKeyedSingleton<IDashboardPage>(builder.Name, (services, _) =>
+            services.GetRequiredService<TPage>()
         );
         return builder;
     }

@@ -122,9 +122,8 @@ public static class SwimBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(create);
         Bounds.RequireName(name, nameof(name));
-        builder.Services.AddKeyedSingleton(
-            builder.Name,
-            (services, _) => new NamedQueryHandler(name, create(services))
+        builder.Services.AddKeyedSingleton(builder.Name, (services, _) =>
+            new NamedQueryHandler(name, create(services))
         );
         return builder;
     }
@@ -140,9 +139,8 @@ public static class SwimBuilderExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(answer);
-        return builder.AddQueryHandler(
-            name,
-            services => (query, _) => new(Encoding.UTF8.GetBytes(answer(services, query)))
+        return builder.AddQueryHandler(name, services =>
+            (query, _) => new(Encoding.UTF8.GetBytes(answer(services, query)))
         );
     }
 
@@ -161,11 +159,9 @@ public static class SwimBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(create);
 
-        builder.Services.AddKeyedSingleton<NodeStarter>(
-            builder.Name,
-            (services, _) =>
-                options =>
-                    SwimNode.StartIn(services.GetSwimService(builder.Name).Context, options, create(services))
+        builder.Services.AddKeyedSingleton<NodeStarter>(builder.Name, (services, _) =>
+            options =>
+                SwimNode.StartIn(services.GetSwimService(builder.Name).Context, options, create(services))
         );
         return builder;
     }

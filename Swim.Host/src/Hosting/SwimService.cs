@@ -157,8 +157,8 @@ internal sealed partial class SwimService(
 
     private async Task StartMemberAsync(CancellationToken cancellationToken)
     {
-        var starter =
-            services.GetKeyedService<NodeStarter>(name) ?? (options => SwimNode.StartIn(Context, options));
+        var starter = services.GetKeyedService<NodeStarter>(name)
+            ?? (options => SwimNode.StartIn(Context, options));
 
         try
         {
@@ -167,8 +167,8 @@ internal sealed partial class SwimService(
                 : null;
             SubscribeHandlers();
             var prepared = Prepare(editor);
-            Running =
-                (Context.TestHost as TestMember)?.Start(prepared, starter) ?? StartNode(prepared, starter);
+            Running = (Context.TestHost as TestMember)?.Start(prepared, starter)
+                ?? StartNode(prepared, starter);
 
             foreach (var database in prepared.SeedProviders.OfType<DatabaseSeedProvider>())
             {

@@ -156,11 +156,8 @@ internal sealed class AssembledMember
         signatures =
             options.Signing == SwimSigning.None
                 ? null
-                : new IncarnationSignatures(
-                    options.Signing,
-                    identity,
-                    world.Clock,
-                    () => world.Telemetry.Refused(SwimError.Forged)
+                : new IncarnationSignatures(options.Signing, identity, world.Clock, () =>
+                    world.Telemetry.Refused(SwimError.Forged)
                 );
         var codec = new PlausibleIdentityCodec(
             world.Clock,

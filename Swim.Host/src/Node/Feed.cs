@@ -107,14 +107,11 @@ internal sealed class Feed<T>(int capacity, Action? fellBehind = null)
             {
                 FullMode = BoundedChannelFullMode.DropOldest,
             };
-            _queue = Channel.CreateBounded<T>(
-                options,
-                dropped =>
-                {
-                    (_missed++ == 0 ? fellBehind : null)?.Invoke();
-                    lost?.Invoke(dropped);
-                }
-            );
+            _queue = Channel.CreateBounded<T>(options, dropped =>
+            {
+                (_missed++ == 0 ? fellBehind : null)?.Invoke();
+                lost?.Invoke(dropped);
+            });
             (_lock, _index, _text, _lost) = (feedLock, index, text, lost);
             _place = (index[text] = index.GetValueOrDefault(text) ?? []).AddLast(this);
         }

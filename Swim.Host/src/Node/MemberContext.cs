@@ -55,9 +55,8 @@ internal sealed class MemberContext : IMemberContext
         Meter = new MemberMeter(setup.Meters, setup.NodeName);
         Messenger = new NodeMessenger(setup, Meter, HostStart);
         Messenger.Driver.Failed = exception => Failures.Add("messenger", exception);
-        Checks = new CheckBoard(
-            _scheduler.Queue(setup.Logger),
-            (id, text) => SetHint(SwimHintKind.CheckFailed, id, text)
+        Checks = new CheckBoard(_scheduler.Queue(setup.Logger), (id, text) =>
+            SetHint(SwimHintKind.CheckFailed, id, text)
         )
         {
             IsDevelopment = setup.IsDevelopment,

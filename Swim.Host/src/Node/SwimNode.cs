@@ -135,11 +135,8 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
 
     /// <summary>Starts a node in the context that a service has created for it, or else in a context of its own.</summary>
     internal static SwimNode StartIn(MemberContext? ofService, SwimNodeOptions options) =>
-        new(
-            options,
-            ofService,
-            (identity, protocol, randomSeed) =>
-                new SwimInstance<NodeIdentity>(identity, options.Config, protocol, randomSeed)
+        new(options, ofService, (identity, protocol, randomSeed) =>
+            new SwimInstance<NodeIdentity>(identity, options.Config, protocol, randomSeed)
         );
 
     /// <inheritdoc cref="StartIn(MemberContext, SwimNodeOptions)"/>
@@ -149,17 +146,14 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         IBroadcastHandler<NodeIdentity, TKey> handler
     )
         where TKey : IInvalidates<TKey> =>
-        new(
-            options,
-            ofService,
-            (identity, protocol, randomSeed) =>
-                SwimInstance<NodeIdentity>.WithCustomBroadcast(
-                    identity,
-                    options.Config,
-                    protocol,
-                    randomSeed,
-                    handler
-                )
+        new(options, ofService, (identity, protocol, randomSeed) =>
+            SwimInstance<NodeIdentity>.WithCustomBroadcast(
+                identity,
+                options.Config,
+                protocol,
+                randomSeed,
+                handler
+            )
         );
 
     /// <summary>The identity of the local member: its endpoint and generation.</summary>

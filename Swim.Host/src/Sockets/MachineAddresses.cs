@@ -19,10 +19,8 @@ internal static class MachineAddresses
     /// <summary>The addresses of all interfaces. Where a sandbox hides those, the routes still tell some.</summary>
     /// <exception cref="SwimStartException">The process has no handle left, so a list would lack addresses that the machine has.</exception>
     public static IReadOnlyList<OwnAddress> List(IEnumerable<IPAddress> seeds) =>
-        List(
-            [.. OfInterfaces()],
-            seeds,
-            to => LocalAddress(to, socket => socket.Connect(to, AddressText.DefaultPort))
+        List([.. OfInterfaces()], seeds, to =>
+            LocalAddress(to, socket => socket.Connect(to, AddressText.DefaultPort))
         );
 
     /// <summary>Marks the addresses that the routes use.</summary>
@@ -40,9 +38,8 @@ internal static class MachineAddresses
         return
         [
             .. listed
-                .UnionBy(
-                    toSeeds.Concat(byDefault).Select(source => new OwnAddress(source, "")),
-                    own => own.Address
+                .UnionBy(toSeeds.Concat(byDefault).Select(source => new OwnAddress(source, "")), own =>
+                    own.Address
                 )
                 .Select(own =>
                     own with

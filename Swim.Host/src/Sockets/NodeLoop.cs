@@ -85,9 +85,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         {
             Streams.Arrived = Wake;
             Streams.DialFailed = failure => Post(() => member.Paths.NoteFailure(failure));
-            Streams.Screen = new ConnectionScreen(
-                member.Networks,
-                sender => Post(() => member.Notice(new Finding.Outsider(sender, OutsiderRole.Sender)))
+            Streams.Screen = new ConnectionScreen(member.Networks, sender =>
+                Post(() => member.Notice(new Finding.Outsider(sender, OutsiderRole.Sender)))
             );
             _ = StartThread("Swim streams", "listener", Streams.Run);
         }

@@ -106,15 +106,11 @@ internal sealed class Dashboard
             monitor => KeyControl.Read(monitor.Cluster),
             DashboardJson.Default.KeysView
         );
-        Get(
-            endpoints,
-            $"why/{{{MemberAddress.Name}}}",
-            context => WithMonitorAsync(context, (_, monitor) => Why.AnswerAsync(context, monitor.Cluster))
+        Get(endpoints, $"why/{{{MemberAddress.Name}}}", context =>
+            WithMonitorAsync(context, (_, monitor) => Why.AnswerAsync(context, monitor.Cluster))
         );
-        Get(
-            endpoints,
-            $"beliefs/{{{MemberAddress.Name}?}}",
-            context => WithMonitorAsync(context, (_, _) => Beliefs.AnswerAsync(context, _beliefs.Value))
+        Get(endpoints, $"beliefs/{{{MemberAddress.Name}?}}", context =>
+            WithMonitorAsync(context, (_, _) => Beliefs.AnswerAsync(context, _beliefs.Value))
         );
         MapFeatures(endpoints);
         MapControls(endpoints);
@@ -123,15 +119,11 @@ internal sealed class Dashboard
     private void MapFeatures(IEndpointRouteBuilder endpoints)
     {
         Get(endpoints, "doctor", context => WithMonitorAsync(context, (_, _) => ExamineAsync(context)));
-        Get(
-            endpoints,
-            "pages",
-            context => WithMonitorAsync(context, (_, monitor) => Pages.ListAsync(context, monitor.Cluster))
+        Get(endpoints, "pages", context =>
+            WithMonitorAsync(context, (_, monitor) => Pages.ListAsync(context, monitor.Cluster))
         );
-        Get(
-            endpoints,
-            "pages/{name}",
-            context => WithMonitorAsync(context, (_, monitor) => Pages.ReadAsync(context, monitor.Cluster))
+        Get(endpoints, "pages/{name}", context =>
+            WithMonitorAsync(context, (_, monitor) => Pages.ReadAsync(context, monitor.Cluster))
         );
     }
 
@@ -184,16 +176,8 @@ internal sealed class Dashboard
         string path,
         Func<HttpContext, ISwimCluster, Task> handle
     ) =>
-        MapRoute(
-            endpoints,
-            path,
-            [HttpMethods.Post],
-            RouteKind.Control,
-            context =>
-                WithMonitorAsync(
-                    context,
-                    (_, monitor) => Control.HandleAsync(context, monitor.Cluster, handle)
-                )
+        MapRoute(endpoints, path, [HttpMethods.Post], RouteKind.Control, context =>
+            WithMonitorAsync(context, (_, monitor) => Control.HandleAsync(context, monitor.Cluster, handle))
         );
 
     private void MapRoute(
@@ -210,14 +194,10 @@ internal sealed class Dashboard
         Func<DashboardMonitor, T> read,
         JsonTypeInfo<T> type
     ) =>
-        Get(
-            endpoints,
-            path,
-            context =>
-                WithMonitorAsync(
-                    context,
-                    (_, monitor) => Answer.JsonAsync(context, StatusCodes.Status200OK, read(monitor), type)
-                )
+        Get(endpoints, path, context =>
+            WithMonitorAsync(context, (_, monitor) =>
+                Answer.JsonAsync(context, StatusCodes.Status200OK, read(monitor), type)
+            )
         );
 
     private RequestDelegate Guarded(RouteKind kind, RequestDelegate handle) =>

@@ -117,14 +117,12 @@ internal sealed partial class SeedsWriter(SwimClusterResource cluster, ILogger l
             : null;
 
     private Task ShowAsync(ResourceNotificationService notifications) =>
-        notifications.PublishUpdateAsync(
-            cluster,
-            snapshot =>
-                snapshot with
-                {
-                    State = KnownResourceStates.Running,
-                    Properties = [new("Members", string.Join(", ", _addresses.Values))],
-                }
+        notifications.PublishUpdateAsync(cluster, snapshot =>
+            snapshot with
+            {
+                State = KnownResourceStates.Running,
+                Properties = [new("Members", string.Join(", ", _addresses.Values))],
+            }
         );
 
     [LoggerMessage(1, LogLevel.Information, "{Process} runs at {Address}")]

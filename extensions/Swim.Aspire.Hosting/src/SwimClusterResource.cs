@@ -23,10 +23,8 @@ public sealed class SwimClusterResource(string name) : Resource(name)
     internal string SeedsFile => Path.Combine(Folder.FullName, "seeds");
 
     private DirectoryInfo Folder =>
-        LazyInitializer.EnsureInitialized(
-            ref _folder,
-            ref _making,
-            () => Directory.CreateTempSubdirectory("swim-seeds-")
+        LazyInitializer.EnsureInitialized(ref _folder, ref _making, () =>
+            Directory.CreateTempSubdirectory("swim-seeds-")
         );
 
     /// <summary>Deletes the file and its folder, when the AppHost stops.</summary>

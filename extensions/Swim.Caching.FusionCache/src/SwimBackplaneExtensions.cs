@@ -50,15 +50,12 @@ public static class SwimBackplaneExtensions
             services => setup.BackplaneOf(services)
         );
 
-        builder.Services.AddKeyedSingleton(
-            setup,
-            (services, _) =>
-            {
-                RequireMember(services, cluster);
-                var backplane = registration.BackplaneOf(services);
-                return backplane.Attach(new FusionBackplane(backplane));
-            }
-        );
+        builder.Services.AddKeyedSingleton(setup, (services, _) =>
+        {
+            RequireMember(services, cluster);
+            var backplane = registration.BackplaneOf(services);
+            return backplane.Attach(new FusionBackplane(backplane));
+        });
         setup.Install();
         return builder;
     }

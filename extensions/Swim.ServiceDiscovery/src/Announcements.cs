@@ -43,8 +43,7 @@ internal sealed partial class Announcements(IServiceProvider services, string cl
 
     private void AddEndpointsOfServer(string name, Dictionary<string, string[]> resolved)
     {
-        var server =
-            services.GetService<IServer>()
+        var server = services.GetService<IServer>()
             ?? throw new InvalidOperationException(
                 $"This host has no server where others could call '{name}'. Give AnnounceService its addresses."
             );

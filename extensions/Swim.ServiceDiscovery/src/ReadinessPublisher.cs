@@ -55,9 +55,8 @@ internal sealed partial class ReadinessPublisher(
         if (_wasRefused || value != _published)
         {
             _isPublishing = true;
-            Effects.When(
-                Member.EditTagsAsync(_editor.For(value)),
-                failure => Published(value, failing, failure)
+            Effects.When(Member.EditTagsAsync(_editor.For(value)), failure =>
+                Published(value, failing, failure)
             );
         }
     }

@@ -33,9 +33,8 @@ internal sealed partial class ReadinessService(IServiceProvider services, string
 
         foreach (var check in _checks)
         {
-            _ = _member.Run(
-                $"readiness {check.Name}",
-                () => check.RunAsync(driver.Shared.Wake, stopping.Token)
+            _ = _member.Run($"readiness {check.Name}", () =>
+                check.RunAsync(driver.Shared.Wake, stopping.Token)
             );
         }
 

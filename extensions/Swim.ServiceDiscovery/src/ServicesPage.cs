@@ -34,10 +34,8 @@ internal sealed class ServicesPage : IDashboardPage
         .Text("service", "Service", one => one.Service)
         .Member("member", "Member", one => one.Member)
         .Status(Tones, one => WordOf(one.Condition))
-        .Text(
-            "endpoints",
-            "Endpoints",
-            one => ArrayOf(one.Addresses.Select(address => (JsonNode?)address.OriginalString))
+        .Text("endpoints", "Endpoints", one =>
+            ArrayOf(one.Addresses.Select(address => (JsonNode?)address.OriginalString))
         )
         .Detail("failingChecks", "Failing checks", one => one.FailingChecks);
 

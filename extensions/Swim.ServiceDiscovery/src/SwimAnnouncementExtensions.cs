@@ -54,9 +54,8 @@ public static class SwimAnnouncementExtensions
         }
 
         builder.AddDashboardPage<ServicesPage>();
-        builder.Services.PostConfigure<SwimOptions>(
-            builder.Name,
-            options => options.DrainTime ??= DefaultDrainTime
+        builder.Services.PostConfigure<SwimOptions>(builder.Name, options =>
+            options.DrainTime ??= DefaultDrainTime
         );
 
         var (services, cluster) = (builder.Services, builder.Name);
@@ -71,9 +70,8 @@ public static class SwimAnnouncementExtensions
             return builder;
         }
 
-        services.AddKeyedSingleton(
-            cluster,
-            (provider, _) => new Announcements(provider, cluster, LoggerOf(provider))
+        services.AddKeyedSingleton(cluster, (provider, _) =>
+            new Announcements(provider, cluster, LoggerOf(provider))
         );
         services.AddKeyedSingleton<FirstTagEditor>(cluster, (provider, _) => Readiness(provider).StartAsync);
         return builder.AddTags(provider => Announced(provider).ToTags());

@@ -63,12 +63,11 @@ public static class SwimServiceDiscoveryServiceCollectionExtensions
     private static ServiceDirectory Directory(IServiceProvider services)
     {
         var name = services.GetRequiredService<IOptions<SwimServiceEndpointProviderOptions>>().Value.Cluster;
-        var cluster =
-            (
-                name.Length == 0
-                    ? services.GetService<ISwimCluster>()
-                    : services.GetKeyedService<ISwimCluster>(name)
-            )
+        var cluster = (
+            name.Length == 0
+                ? services.GetService<ISwimCluster>()
+                : services.GetKeyedService<ISwimCluster>(name)
+        )
             ?? throw new InvalidOperationException(
                 name.Length == 0
                     ? "There is no cluster to find services in. Call services.AddSwim()."

@@ -14,9 +14,8 @@ public sealed class FeaturePageTests
     [Trait("Tier", "Slow")]
     public async Task A_run_that_takes_far_longer_than_usual_is_a_trouble_long_before_it_is_overdue()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 1,
-            swim => Shop.AddJob(swim, "report", Yearly)
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            Shop.AddJob(swim, "report", Yearly)
         );
         var agent = shop.Dashboards[^1];
         await agent.UntilAsync("pages/jobs", page => page.HasRow("jobs", "report", "new"));
@@ -41,9 +40,8 @@ public sealed class FeaturePageTests
     [Fact]
     public async Task A_job_that_no_member_may_take_says_why_and_a_leader_is_no_job()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 1,
-            swim => swim.AddClusterLeader("scheduler", leader => leader.MinimumMembers = 5)
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            swim.AddClusterLeader("scheduler", leader => leader.MinimumMembers = 5)
         );
 
         var page = await shop.Dashboards[^1]
@@ -60,9 +58,8 @@ public sealed class FeaturePageTests
     [Trait("Tier", "Slow")]
     public async Task A_clearing_is_a_trouble_for_five_minutes_and_the_last_ten_are_listed()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 1,
-            swim => swim.AddClusterCache(cache => cache.Name = "prices").Services.AddHybridCache()
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            swim.AddClusterCache(cache => cache.Name = "prices").Services.AddHybridCache()
         );
         var agent = shop.Dashboards[^1];
 
@@ -81,9 +78,8 @@ public sealed class FeaturePageTests
     [Fact]
     public async Task A_service_is_a_trouble_only_without_a_ready_instance()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 1,
-            swim => swim.AnnounceService("stock", "http://*:80")
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            swim.AnnounceService("stock", "http://*:80")
         );
         await shop.Dashboards[^1]
             .UntilAsync("pages/services", page => page.HasRow("services", "stock", "ready"));
@@ -136,12 +132,10 @@ public sealed class FeaturePageTests
 
         // Until the instance has joined, its dashboard shows the page of the agent.
         var page = await shop.Dashboards[0]
-            .UntilAsync(
-                "pages/ownership",
-                one =>
-                    one.Rows("shares").Count == 2
-                    && one.Items("troubles").Count == 1
-                    && one.GetProperty("readAt").Text("name") == "web-1"
+            .UntilAsync("pages/ownership", one =>
+                one.Rows("shares").Count == 2
+                && one.Items("troubles").Count == 1
+                && one.GetProperty("readAt").Text("name") == "web-1"
             );
 
         Assert.StartsWith("web-1 disagrees with agent about", page.Items("troubles")[0].Text("text"));
@@ -151,18 +145,15 @@ public sealed class FeaturePageTests
     [Fact]
     public async Task The_message_counts_of_a_service_reach_the_page_of_another_member()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 1,
-            swim => swim.AddMessageHandler("orders", (_, _, _) => default)
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            swim.AddMessageHandler("orders", (_, _, _) => default)
         );
         await shop.Get<ISwimMessenger>(0).PublishAsync("orders", "tea", Deadline.Token);
 
         await shop.Dashboards[^1]
-            .UntilAsync(
-                "pages/messages",
-                page =>
-                    page.Rows("topics") is [var row]
-                    && $"{row.GetProperty("sent")} {row.GetProperty("received")}" == "1 1"
+            .UntilAsync("pages/messages", page =>
+                page.Rows("topics") is [var row]
+                && $"{row.GetProperty("sent")} {row.GetProperty("received")}" == "1 1"
             );
     }
 

@@ -14,9 +14,8 @@ public sealed class FeatureToolTests
         var agent = shop.Dashboards[^1];
         shop.Work["import"] = _ =>
             throw new IOException($"The supplier answered {Shop.Hostile} and nothing else.");
-        await agent.UntilAsync(
-            "pages/jobs",
-            page => page.HasRow("jobs", "import", "failing") && page.HasRow("leaders", "scheduler", "leading")
+        await agent.UntilAsync("pages/jobs", page =>
+            page.HasRow("jobs", "import", "failing") && page.HasRow("leaders", "scheduler", "leading")
         );
 
         var text = await TextAsync(agent, "jobs");
@@ -61,9 +60,8 @@ public sealed class FeatureToolTests
     [Fact]
     public async Task The_tool_cancels_a_run_at_a_member_that_has_no_job_and_only_with_control()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 1,
-            swim => Shop.AddJob(swim, "report", "0 3 1 1 *")
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            Shop.AddJob(swim, "report", "0 3 1 1 *")
         );
         var agent = shop.Dashboards[^1];
         shop.Work["report"] = stop => Task.Delay(Timeout.Infinite, stop);
@@ -96,21 +94,17 @@ public sealed class FeatureToolTests
     {
         await using var shop = await Shop.StartAsync();
         var agent = shop.Dashboards[^1];
-        await agent.UntilAsync(
-            "pages/caches",
-            page => page.Rows("instances").Count(row => row.Text("status") == "ok") == 2
+        await agent.UntilAsync("pages/caches", page =>
+            page.Rows("instances").Count(row => row.Text("status") == "ok") == 2
         );
         await shop.Get<HybridCache>(0).RemoveAsync("secret-key-2", Deadline.Token);
         await shop.ClearCacheAsync(1);
-        await agent.UntilAsync(
-            "pages/caches",
-            page =>
-                page.HasRow("caches", "prices", "cleared")
-                && page.Rows("caches")[0].GetProperty("maxDelaySeconds").ValueKind == JsonValueKind.Number
+        await agent.UntilAsync("pages/caches", page =>
+            page.HasRow("caches", "prices", "cleared")
+            && page.Rows("caches")[0].GetProperty("maxDelaySeconds").ValueKind == JsonValueKind.Number
         );
-        await agent.UntilAsync(
-            "pages/ownership",
-            page => page.Rows("shares").Count == 2 && page.Rows("otherMaps").Count == 0
+        await agent.UntilAsync("pages/ownership", page =>
+            page.Rows("shares").Count == 2 && page.Rows("otherMaps").Count == 0
         );
 
         Assert.StartsWith("warning: The cache prices was cleared at web-2", await TextAsync(agent, "caches"));
@@ -146,9 +140,8 @@ public sealed class FeatureToolTests
         var (code, output) = await server.SwimAsync(words);
         TestContext.Current.TestOutputHelper!.WriteLine(output);
         Assert.True(code == 0, output);
-        Assert.All(
-            output.ReplaceLineEndings("\n").Split('\n'),
-            line => Assert.Matches("^[ -~]{0,80}$", line)
+        Assert.All(output.ReplaceLineEndings("\n").Split('\n'), line =>
+            Assert.Matches("^[ -~]{0,80}$", line)
         );
         return output;
     }

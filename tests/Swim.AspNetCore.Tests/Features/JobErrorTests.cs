@@ -11,9 +11,8 @@ public sealed class JobErrorTests
     [Fact]
     public async Task Each_error_is_shown_once_and_its_trace_only_with_control()
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 2,
-            swim => Shop.AddJob(swim, "report", "0 3 1 1 *")
+        await using var shop = await Shop.StartAsync(instances: 2, swim =>
+            Shop.AddJob(swim, "report", "0 3 1 1 *")
         );
         var agent = shop.Dashboards[^1];
 
@@ -25,9 +24,8 @@ public sealed class JobErrorTests
 
         foreach (var dashboard in shop.Dashboards)
         {
-            var page = await dashboard.UntilAsync(
-                "pages/jobs",
-                one => one.Rows("runs").Count(run => run.Text("outcome") == "failed") == 5
+            var page = await dashboard.UntilAsync("pages/jobs", one =>
+                one.Rows("runs").Count(run => run.Text("outcome") == "failed") == 5
             );
             Assert.Equal(
                 [null, null, null, "IOException: Full.", null],
@@ -48,9 +46,8 @@ public sealed class JobErrorTests
             output
         );
         Assert.Contains(Shop.HostileShown, output);
-        Assert.All(
-            shop.Bare.Snapshot.Data.Items,
-            state => Assert.DoesNotContain(nameof(PrintInvoices), Encoding.UTF8.GetString(state.Content.Span))
+        Assert.All(shop.Bare.Snapshot.Data.Items, state =>
+            Assert.DoesNotContain(nameof(PrintInvoices), Encoding.UTF8.GetString(state.Content.Span))
         );
 
         await using var readOnly = await DashboardServer.StartAsync(shop.Get<ISwimCluster>(0));
@@ -71,14 +68,12 @@ public sealed class JobErrorTests
         bool hasOwnJob
     )
     {
-        await using var shop = await Shop.StartAsync(
-            instances: 2,
-            swim =>
-                Shop.AddJob(
-                    swim.Configure(options => (options.InstanceOf, options.PrivatePages) = ("shop", true)),
-                    "report",
-                    "0 3 1 1 *"
-                )
+        await using var shop = await Shop.StartAsync(instances: 2, swim =>
+            Shop.AddJob(
+                swim.Configure(options => (options.InstanceOf, options.PrivatePages) = ("shop", true)),
+                "report",
+                "0 3 1 1 *"
+            )
         );
         await using var other = new TestHost();
         other.Builder.Services.AddSingleton(shop.Work);

@@ -161,10 +161,8 @@ public sealed class OwnPageTests : TwoMembers
             _ = Nodes[0].Messenger.SendAsync(Nodes[1].Identity, "orders", payload, Deadline.Token).AsTask();
         }
 
-        var page = await server.UntilAsync(
-            "pages/messages",
-            one =>
-                one.Items("troubles").Count == 1 && one.Rows("topics")[0].GetProperty("sent").GetInt32() > 0
+        var page = await server.UntilAsync("pages/messages", one =>
+            one.Items("troubles").Count == 1 && one.Rows("topics")[0].GetProperty("sent").GetInt32() > 0
         );
 
         Assert.Equal("full", Assert.Single(page.Rows("backlogs")).Text("status"));

@@ -34,14 +34,11 @@ internal sealed class GuardedSite : TestWebHost
     /// <summary>Starts the application. A request for <c>/login/ROLE</c> logs its sender in, and leads to <c>/swim</c>.</summary>
     public async Task ServeAsync()
     {
-        App.MapGet(
-                "/login/{role}",
-                async (string role, HttpContext context) =>
-                {
-                    await context.SignInAsync(new(new ClaimsIdentity([new(ClaimTypes.Role, role)], "test")));
-                    context.Response.Redirect("/swim");
-                }
-            )
+        App.MapGet("/login/{role}", async (string role, HttpContext context) =>
+            {
+                await context.SignInAsync(new(new ClaimsIdentity([new(ClaimTypes.Role, role)], "test")));
+                context.Response.Redirect("/swim");
+            })
             .AllowAnonymous();
         App.Lifetime.ApplicationStopped.Register(_client.Dispose);
         await this.StartedAsync();

@@ -105,11 +105,9 @@ internal sealed class Scene(FakeCluster cluster, DashboardServer server, FakeTim
             status,
             null
         );
-        return UntilAsync(
-            "members",
-            row =>
-                row.Text("identity") == last.Identity.ToString()
-                && row.Text("status") == ViewConversion.StatusOf(last)
+        return UntilAsync("members", row =>
+            row.Text("identity") == last.Identity.ToString()
+            && row.Text("status") == ViewConversion.StatusOf(last)
         );
     }
 
@@ -144,9 +142,8 @@ internal sealed class Scene(FakeCluster cluster, DashboardServer server, FakeTim
         ];
 
     private Task IsCountedAsync() =>
-        UntilAsync(
-            "counters",
-            counters => counters.GetProperty("time").GetDateTimeOffset() == clock.GetUtcNow()
+        UntilAsync("counters", counters =>
+            counters.GetProperty("time").GetDateTimeOffset() == clock.GetUtcNow()
         );
 
     private Task UntilAsync(string path, Func<JsonElement, bool> isAwaited) =>

@@ -43,10 +43,8 @@ internal sealed class SwimCacheInstance(IHost host, int instances) : ICacheInsta
 
     public static async Task<ICacheInstance> StartAsync(CacheSetup setup) =>
         new SwimCacheInstance(
-            await StartHostAsync(
-                setup,
-                swim =>
-                    swim.AddClusterCache(options => options.WaitForAllInstances = setup.Variant.WaitsForAll)
+            await StartHostAsync(setup, swim =>
+                swim.AddClusterCache(options => options.WaitForAllInstances = setup.Variant.WaitsForAll)
             ),
             setup.Instances
         );

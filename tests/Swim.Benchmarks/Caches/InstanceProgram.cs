@@ -28,9 +28,8 @@ internal sealed class InstanceProgram(ICacheInstance cache)
             : setup.Variant == CacheVariant.OwnWithRedis ? await OwnCacheWithRedis.StartAsync(setup)
             : await SwimCacheInstance.StartAsync(setup);
         var program = new InstanceProgram(cache);
-        await CommandLoop.RunAsync<CacheCommand>(
-            cache.Address,
-            command => Task.FromResult(program.CarryOut(command))
+        await CommandLoop.RunAsync<CacheCommand>(cache.Address, command =>
+            Task.FromResult(program.CarryOut(command))
         );
     }
 

@@ -32,10 +32,8 @@ internal static class LocalHits
             [
                 Time("hybrid", key => plain.GetOrCreateAsync(key, LoadAsync, SwimCacheInstance.LongLived)),
                 Time("swim", key => swim.GetOrCreateAsync(key, LoadAsync, SwimCacheInstance.LongLived)),
-                Time(
-                    "fusion",
-                    key =>
-                        fusion.GetOrSetAsync<string>(key, LoadAsync, options: FusionCacheInstance.LongLived)
+                Time("fusion", key =>
+                    fusion.GetOrSetAsync<string>(key, LoadAsync, options: FusionCacheInstance.LongLived)
                 ),
             ];
             costs.AddRange(round < 0 ? [] : turns);

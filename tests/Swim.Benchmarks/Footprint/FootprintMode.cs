@@ -25,10 +25,11 @@ internal static class FootprintMode
             using var redis = RedisServer.IsInstalled
                 ? await RedisServer.StartAsync()
                 : throw new BenchmarkException(RedisServer.Missing);
-            var programs = Array.ConvertAll(
-                Variants,
-                variant => new FootprintProgram(folder, variant, redis.Address)
-            );
+            var programs = Array.ConvertAll(Variants, variant => new FootprintProgram(
+                folder,
+                variant,
+                redis.Address
+            ));
             var report = new Report(isJson);
             await (
                 starts is { } count

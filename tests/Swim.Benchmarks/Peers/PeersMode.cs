@@ -69,15 +69,11 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
             await TakeTurnsAsync(clusters, $"starting {size} members", cluster => cluster.StartAsync(size));
             await Console.Error.WriteLineAsync("measuring idle members");
             await Task.WhenAll(clusters.Append(empty).Select(cluster => cluster.MeasureIdleAsync()));
-            await TakeTurnsAsync(
-                clusters,
-                "killing and replacing members",
-                cluster => cluster.MeasureChangesAsync()
+            await TakeTurnsAsync(clusters, "killing and replacing members", cluster =>
+                cluster.MeasureChangesAsync()
             );
-            await TakeTurnsAsync(
-                clusters,
-                "killing most members",
-                cluster => cluster.MeasureMassCrashesAsync()
+            await TakeTurnsAsync(clusters, "killing most members", cluster =>
+                cluster.MeasureMassCrashesAsync()
             );
             await Console.Error.WriteLineAsync($"dropping {lossPercent}% of all packets");
             await Task.WhenAll(clusters.Select(cluster => cluster.MeasureLossAsync(lossPercent)));

@@ -173,14 +173,11 @@ internal sealed class HubCarrier : ICarrier
         _client = new HubConnectionBuilder()
             .WithUrl($"{_app.Urls.Single()}/news", HttpTransportType.WebSockets)
             .Build();
-        _client.On<byte[]>(
-            Method,
-            payload =>
-            {
-                receiver.Take(payload);
-                _board.Write(member, ++received);
-            }
-        );
+        _client.On<byte[]>(Method, payload =>
+        {
+            receiver.Take(payload);
+            _board.Write(member, ++received);
+        });
         await _client.StartAsync();
         string[] groups = [Group, .. Enumerable.Range(0, OtherGroups).Select(i => $"{member}/{i}")];
         await _client.InvokeAsync(nameof(NewsHub.Join), groups);

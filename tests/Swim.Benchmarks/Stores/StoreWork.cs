@@ -25,26 +25,17 @@ internal sealed record StoreWork(string Name, string System, Func<string, Task> 
     public static StoreWork Write(string system, IDistributedCache cache) =>
         new("write", system, key => cache.SetAsync(key, Value, Sliding));
 
-    public static StoreWork Read(string system, IDistributedCache cache) =>
-        new(
-            "read",
-            system,
-            async key =>
+    public static StoreWork Read(string system, IDistributedCache cache) => new("read", system, async key =>
+        {
+            if ((await cache.GetAsync(key))?.Length != Value.Length)
             {
-                if ((await cache.GetAsync(key))?.Length != Value.Length)
-                {
-                    throw new BenchmarkException($"The cache {system} has lost the entry {key}.");
-                }
+                throw new BenchmarkException($"The cache {system} has lost the entry {key}.");
             }
-        );
+        });
 
     public static StoreWork Lock(string system, IDistributedLockProvider locks) =>
-        new(
-            "lock",
-            system,
-            async key =>
-            {
-                await using var held = await locks.AcquireLockAsync($"lock:{key}", TimeSpan.FromSeconds(10));
-            }
-        );
+        new("lock", system, async key =>
+        {
+            await using var held = await locks.AcquireLockAsync($"lock:{key}", TimeSpan.FromSeconds(10));
+        });
 }

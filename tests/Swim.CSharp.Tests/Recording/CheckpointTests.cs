@@ -19,18 +19,14 @@ public sealed class CheckpointTests
     {
         var (steps, rich, lived) = (0, 0, new List<LivedStep<NodeIdentity>>());
         var bytes = Tape.Write(tape =>
-            lived = RandomLives.Live(
-                randomSeed,
-                tape,
-                (member, now, config, state) =>
+            lived = RandomLives.Live(randomSeed, tape, (member, now, config, state) =>
+            {
+                if (++steps % interval == 0)
                 {
-                    if (++steps % interval == 0)
-                    {
-                        tape.Checkpoint(member, now, config, state);
-                        rich += IsRich(state) ? 1 : 0;
-                    }
+                    tape.Checkpoint(member, now, config, state);
+                    rich += IsRich(state) ? 1 : 0;
                 }
-            )
+            })
         );
         Same.Steps(lived, Tape.Replayed(bytes), withPayloads: false);
         Assert.True(rich > 0 || interval > 10, "no checkpoint had much in it");
@@ -50,24 +46,18 @@ public sealed class CheckpointTests
         byte[] Checkpoint(int member, SwimConfig config, State<NodeIdentity> state) =>
             Tape.Write(tape => tape.Checkpoint(member, 7, config, state), options);
 
-        Tape.Write(tape =>
-            RandomLives.Live(
-                randomSeed,
-                tape,
-                (member, _, config, state) =>
-                {
-                    var bytes = Checkpoint(member, config, state);
-                    var replay = Tape.NewReplay();
-                    Assert.Null(replay.Apply(Assert.Single(Tape.ReadWhole(bytes))));
-                    Same.States(state, replay.StateOf(member));
-                    Assert.Equal(
-                        bytes,
-                        Checkpoint(member, replay.RulesOf(member).Config, replay.StateOf(member))
-                    );
-                    compared++;
-                }
-            )
-        );
+        Tape.Write(tape => RandomLives.Live(randomSeed, tape, (member, _, config, state) =>
+            {
+                var bytes = Checkpoint(member, config, state);
+                var replay = Tape.NewReplay();
+                Assert.Null(replay.Apply(Assert.Single(Tape.ReadWhole(bytes))));
+                Same.States(state, replay.StateOf(member));
+                Assert.Equal(
+                    bytes,
+                    Checkpoint(member, replay.RulesOf(member).Config, replay.StateOf(member))
+                );
+                compared++;
+            }));
 
         Assert.Equal(4_000, compared);
     }

@@ -34,12 +34,10 @@ public sealed class InstanceRecordingTests
         // Else it was no test of what it is for.
         Assert.Contains(replayed, step => step.Entry.Answers.Contains(false));
         Assert.Contains(replayed, step => step.Entry.Answers.Contains(true));
-        Assert.Contains(
-            replayed,
-            step =>
-                step.Entry.Event is { IsBroadcastAccepted: true, key: RecordedKey key }
-                && key.Answers.Contains(true)
-                && key.Answers.Contains(false)
+        Assert.Contains(replayed, step =>
+            step.Entry.Event is { IsBroadcastAccepted: true, key: RecordedKey key }
+            && key.Answers.Contains(true)
+            && key.Answers.Contains(false)
         );
     }
 

@@ -89,31 +89,27 @@ public sealed class CacheMessageTests : CacheTest
 
     [Fact]
     public void Any_bytes_are_applied_or_clear_the_memory_or_fail_their_call() =>
-        RandomRuns.Play(
-            1,
-            1,
-            seed =>
+        RandomRuns.Play(1, 1, seed =>
+        {
+            var random = new Random(seed);
+            var cache = Caches.FirstOrDefault() ?? Form(2)[0];
+            ReadOnlySpan<Removal> removals = [Removal.OfKey("key"), Removal.OfTag("tag")];
+            var batch = CacheMessages.WriteNextBatch(ref removals, Midnight);
+
+            for (var round = 0; round < 5000; round++)
             {
-                var random = new Random(seed);
-                var cache = Caches.FirstOrDefault() ?? Form(2)[0];
-                ReadOnlySpan<Removal> removals = [Removal.OfKey("key"), Removal.OfTag("tag")];
-                var batch = CacheMessages.WriteNextBatch(ref removals, Midnight);
+                var bytes = batch[..random.Next(1, batch.Length + 1)];
+                bytes[random.Next(bytes.Length)] = (byte)random.Next(random.Next(2) == 0 ? 6 : 256);
+                var kind = random.Next(2) == 0 ? SwimMessageKind.Message : SwimMessageKind.Call;
+                Fill(cache);
+                cache.Inject(keeper =>
+                    keeper.Received(new SwimMessage(kind, VirtualCache.Topic, default, bytes))
+                );
 
-                for (var round = 0; round < 5000; round++)
-                {
-                    var bytes = batch[..random.Next(1, batch.Length + 1)];
-                    bytes[random.Next(bytes.Length)] = (byte)random.Next(random.Next(2) == 0 ? 6 : 256);
-                    var kind = random.Next(2) == 0 ? SwimMessageKind.Message : SwimMessageKind.Call;
-                    Fill(cache);
-                    cache.Inject(keeper =>
-                        keeper.Received(new SwimMessage(kind, VirtualCache.Topic, default, bytes))
-                    );
-
-                    var isUnreadable = CacheMessages.ReadBatch(bytes, out _) is null;
-                    Assert.False(kind == SwimMessageKind.Message && isUnreadable && cache.Has(Stays));
-                }
+                var isUnreadable = CacheMessages.ReadBatch(bytes, out _) is null;
+                Assert.False(kind == SwimMessageKind.Message && isUnreadable && cache.Has(Stays));
             }
-        );
+        });
 
     [Theory]
     [InlineData(60_000, false)]

@@ -118,10 +118,7 @@ public sealed class CacheTrustTests : CacheTest
         Read(8);
 
         // The virtual network refuses connections to a machine without streams, while the process there continues.
-        caches[2].Machine.Options = Defaults with
-        {
-            Streams = false,
-        };
+        caches[2].Machine.Options = Defaults with { Streams = false };
         caches[2].Process.Pause(100);
         Cluster.Network.HasStreams = true;
         Read(60);
@@ -156,15 +153,12 @@ public sealed class CacheTrustTests : CacheTest
     {
         var caches = Form(2);
         caches[1]
-            .Memory.GetOrCreate(
-                "slow",
-                _ =>
-                {
-                    caches[0].Machine.Crash();
-                    Cluster.Run(15);
-                    return 1;
-                }
-            );
+            .Memory.GetOrCreate("slow", _ =>
+            {
+                caches[0].Machine.Crash();
+                Cluster.Run(15);
+                return 1;
+            });
 
         Assert.False(caches[1].Has("slow"));
     }

@@ -133,14 +133,11 @@ public sealed class OwnCacheTests : CacheTest
         Assert.Empty(reader.Log.Entries(17));
 
         Fill(writer);
-        Watch(
-            reader,
-            _ =>
-            {
-                reader.Memory.Remove(Stays);
-                return null;
-            }
-        );
+        Watch(reader, _ =>
+        {
+            reader.Memory.Remove(Stays);
+            return null;
+        });
         writer.Memory.Remove("a");
         writer.Memory.Remove("b");
         Cluster.Run(1);

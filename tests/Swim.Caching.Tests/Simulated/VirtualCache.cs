@@ -119,9 +119,8 @@ internal sealed class VirtualCache : ILocalCache
 
     /// <summary>Runs code of the process later, but not while the process is paused, nor after its end.</summary>
     public void Later(Action action, double seconds) =>
-        Process.Cluster.After(
-            seconds,
-            () => Process.Scheduler.Post(() => (IsAvailable ? action : null)?.Invoke())
+        Process.Cluster.After(seconds, () =>
+            Process.Scheduler.Post(() => (IsAvailable ? action : null)?.Invoke())
         );
 
     private void Attach(VirtualProcess process, ClusterCacheOptions options, bool isOwn)

@@ -35,10 +35,8 @@ public sealed class SeedsTableTests
         );
         builder
             .Services.AddSwim()
-            .AddDatabaseSeeds(
-                SqliteFactory.Instance,
-                database,
-                seeds => seeds.Lifetime = TimeSpan.FromHours(1)
+            .AddDatabaseSeeds(SqliteFactory.Instance, database, seeds =>
+                seeds.Lifetime = TimeSpan.FromHours(1)
             );
         using var host = builder.Build();
         await host.StartAsync(Deadline.Token).Within("it starts");

@@ -25,13 +25,11 @@ public sealed class VirtualClusterTests
     /// <summary>Otherwise the tests of mixed clusters would test one release.</summary>
     [Fact]
     public void The_program_runs_with_the_libraries_beside_it() =>
-        Assert.All(
-            ReleasedProgram.All,
-            program =>
-                Assert.Equal(
-                    program.Folder,
-                    Path.GetDirectoryName(program.Loaded.LoadFromAssemblyName(new("Swim.Core")).Location)
-                )
+        Assert.All(ReleasedProgram.All, program =>
+            Assert.Equal(
+                program.Folder,
+                Path.GetDirectoryName(program.Loaded.LoadFromAssemblyName(new("Swim.Core")).Location)
+            )
         );
 
     private static void AssertNoneFails(int runs, Func<RandomCluster, string?> run)

@@ -20,17 +20,13 @@ internal sealed class VirtualMember
         EndPoint = endPoint;
         Func<IPEndPoint, byte[], bool, bool> send = (to, data, isStream) =>
             network.Send(this, to, data, isStream);
-        Action<TimeSpan, Action> schedule = (after, action) =>
-            network.After(
-                after,
-                () =>
+        Action<TimeSpan, Action> schedule = (after, action) => network.After(after, () =>
+            {
+                if (!IsGone)
                 {
-                    if (!IsGone)
-                    {
-                        action();
-                    }
+                    action();
                 }
-            );
+            });
         Action<string> down = identity => network.NoteDown(this, identity);
         var type = program.Assembly.GetType("Swim.Released.Mixed.VirtualMember", throwOnError: true)!;
         object[] arguments =

@@ -95,9 +95,8 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
 
         if (!_connected.Contains(process) && (IsOutOfConnections || process.LacksDescriptors))
         {
-            cluster.After(
-                Seconds,
-                () => End(() => result.SetException(new IOException("No connection is free.")))
+            cluster.After(Seconds, () =>
+                End(() => result.SetException(new IOException("No connection is free.")))
             );
             return result.Task;
         }
@@ -123,9 +122,8 @@ internal sealed class VirtualDatabase(VirtualCluster cluster)
         }
 
         void Travel(Action arrive) =>
-            cluster.After(
-                LeastSeconds + (Seconds * cluster.Random.NextDouble()),
-                () => (Serves(process.Machine) ? arrive : null)?.Invoke()
+            cluster.After(LeastSeconds + (Seconds * cluster.Random.NextDouble()), () =>
+                (Serves(process.Machine) ? arrive : null)?.Invoke()
             );
     }
 

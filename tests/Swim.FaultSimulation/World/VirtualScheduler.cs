@@ -190,9 +190,8 @@ internal sealed class VirtualScheduler(VirtualCluster cluster, VirtualProcess pr
             if (dueTime != Timeout.InfiniteTimeSpan)
             {
                 Armed?.Invoke(dueTime);
-                scheduler.After(
-                    dueTime - TimeSpan.FromMilliseconds(isEarly ? change % 3 : 0),
-                    () => post(Ring)
+                scheduler.After(dueTime - TimeSpan.FromMilliseconds(isEarly ? change % 3 : 0), () =>
+                    post(Ring)
                 );
             }
 

@@ -54,9 +54,8 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         }
         else if (machine.HasSidecar && !machine.IsRunning && !IsRejected(machine))
         {
-            cluster.At(
-                cluster.Ticks + delay,
-                () => owner.Post(messenger => messenger.Handshakes.Connected(Connection!))
+            cluster.At(cluster.Ticks + delay, () =>
+                owner.Post(messenger => messenger.Handshakes.Connected(Connection!))
             );
             cluster.At(cluster.Ticks + (2 * delay), () => Fail(SocketEnd.Closed));
         }
@@ -68,9 +67,8 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         {
             Other = new VirtualSocket(cluster, machine.Messages) { Other = this };
             machine.Messages.Sockets.Add(Other);
-            cluster.At(
-                cluster.Ticks + delay,
-                () => owner.Post(messenger => messenger.Handshakes.Connected(Connection!))
+            cluster.At(cluster.Ticks + delay, () =>
+                owner.Post(messenger => messenger.Handshakes.Connected(Connection!))
             );
         }
     }

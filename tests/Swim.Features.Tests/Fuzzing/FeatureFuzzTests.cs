@@ -195,9 +195,8 @@ public sealed class FeatureFuzzTests
         var cluster = new VirtualCluster(randomSeed);
         var first = VirtualPresence.Start(cluster);
         var faulty = new FaultyMember(cluster, first.Machine);
-        Array.ForEach(
-            ValidInputs.PresenceFrames,
-            frame => faulty.AddCall(first.Api.Driver.Topic.Name, frame)
+        Array.ForEach(ValidInputs.PresenceFrames, frame =>
+            faulty.AddCall(first.Api.Driver.Topic.Name, frame)
         );
         List<VirtualPresence> healthy = [];
 
@@ -221,9 +220,8 @@ public sealed class FeatureFuzzTests
         Assert.True(healthy[0].Machine.Logged(281) > 0);
         first.Process.Stop();
         cluster.Run(15);
-        Assert.All(
-            healthy,
-            one => Assert.Equal(("real1 real2 real3", 0), (one.Users(), one.Parts.Table.Groups))
+        Assert.All(healthy, one =>
+            Assert.Equal(("real1 real2 real3", 0), (one.Users(), one.Parts.Table.Groups))
         );
     }
 
@@ -263,9 +261,8 @@ public sealed class FeatureFuzzTests
                     .. Damage.OfAny([packet[PacketFrame.Size..]], cluster.Random),
                 ];
                 PacketFrame.Write(damaged);
-                cluster.After(
-                    cluster.Random.Next(2) * 0.01,
-                    () => all.Single(other => other != from).Receive(damaged, from)
+                cluster.After(cluster.Random.Next(2) * 0.01, () =>
+                    all.Single(other => other != from).Receive(damaged, from)
                 );
             }
 
@@ -286,9 +283,8 @@ public sealed class FeatureFuzzTests
     private static void AssertRuns(VirtualCluster cluster, VirtualJob job, int withinSeconds)
     {
         var before = job.History.Count;
-        cluster.Within(
-            withinSeconds,
-            () => job.History.Count >= before + 5 && cluster.Seconds - job.History[^5].BeganAt < 10
+        cluster.Within(withinSeconds, () =>
+            job.History.Count >= before + 5 && cluster.Seconds - job.History[^5].BeganAt < 10
         );
         Assert.Single(job.Holders);
     }

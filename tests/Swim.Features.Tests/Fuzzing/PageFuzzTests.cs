@@ -95,9 +95,8 @@ public sealed class PageFuzzTests : IAsyncLifetime
             new(PageCall.Read, "a"),
             new(PageCall.Act, "Work", "own-list"),
         ];
-        var validCalls = Array.ConvertAll(
-            calls,
-            call => JsonSerializer.SerializeToUtf8Bytes(call, PageJson.Default.PageCall)
+        var validCalls = Array.ConvertAll(calls, call =>
+            JsonSerializer.SerializeToUtf8Bytes(call, PageJson.Default.PageCall)
         );
         await RandomRuns.PlayAsync(1, 1, FuzzAsync);
 

@@ -22,50 +22,39 @@ public sealed class ParserFuzzTests
     // Each parser with its valid inputs. A parser returns null for a refusal, and passes on what it has read, as its feature would.
     private static readonly Table OfFeatures = new()
     {
-        ["exchange"] = (
-            [ValidInputs.Exchange],
-            bytes => ExchangeCodec.ReadExchange(bytes) is { } read ? ExchangeCodec.Write(read) : null
+        ["exchange"] = ([ValidInputs.Exchange], bytes =>
+            ExchangeCodec.ReadExchange(bytes) is { } read ? ExchangeCodec.Write(read) : null
         ),
-        ["exchange reply"] = (
-            [ValidInputs.ExchangeReply],
-            bytes => ExchangeCodec.ReadReply(bytes) is { } read ? ExchangeCodec.Write(read) : null
+        ["exchange reply"] = ([ValidInputs.ExchangeReply], bytes =>
+            ExchangeCodec.ReadReply(bytes) is { } read ? ExchangeCodec.Write(read) : null
         ),
         ["lease list"] = ([ValidInputs.LeaseList], bytes => ExchangeCodec.ReadList(bytes)),
-        ["history"] = (
-            [ValidInputs.History],
-            bytes =>
-                JobState.Read(bytes) is { } read
-                    ? JsonSerializer.Serialize(read, JobJson.Default.JobState)
-                    : null
+        ["history"] = ([ValidInputs.History], bytes =>
+            JobState.Read(bytes) is { } read ? JsonSerializer.Serialize(read, JobJson.Default.JobState) : null
         ),
-        ["run request"] = (
-            [ValidInputs.RunRequest],
-            bytes => LeaseJson.Read(bytes, JobJson.Default.RunNowRequest)
+        ["run request"] = ([ValidInputs.RunRequest], bytes =>
+            LeaseJson.Read(bytes, JobJson.Default.RunNowRequest)
         ),
         ["run reply"] = ([ValidInputs.RunReply], bytes => LeaseJson.Read(bytes, JobJson.Default.RunNowReply)),
-        ["run mark"] = (
-            [Utf8($"{new RunMark(Midnight, true)}")],
-            bytes => RunMark.Parse(Text(bytes))?.ToString()
+        ["run mark"] = ([Utf8($"{new RunMark(Midnight, true)}")], bytes =>
+            RunMark.Parse(Text(bytes))?.ToString()
         ),
-        ["applied schedule"] = (
-            [Utf8($"{new AppliedSchedule("0 3 * * * UTC", Midnight)}")],
-            bytes => AppliedSchedule.Parse(Text(bytes))?.ToString()
+        ["applied schedule"] = ([Utf8($"{new AppliedSchedule("0 3 * * * UTC", Midnight)}")], bytes =>
+            AppliedSchedule.Parse(Text(bytes))?.ToString()
         ),
         ["schedule"] = (
             [Utf8("5m"), Utf8("H 3 * * MON#2"), Utf8("*/20 1-5 3 ? JAN 2"), Utf8("@daily")],
             ReadSchedule
         ),
-        ["list of jobs"] = (
-            [Unpack(ValidInputs.Packed.List!)],
-            bytes => (ValidInputs.Packed with { List = Pack(bytes) }).ReadList()
+        ["list of jobs"] = ([Unpack(ValidInputs.Packed.List!)], bytes =>
+            (ValidInputs.Packed with { List = Pack(bytes) }).ReadList()
         ),
         ["packed jobs"] = (
             [JsonSerializer.SerializeToUtf8Bytes(ValidInputs.Packed, JobJson.Default.PackedJobs)],
             ReadPacked
         ),
-        ["keys"] = (
-            [Encoding.Unicode.GetBytes("tenant-1 tenant-2 tenant-3")],
-            bytes => KeyList.Of(ValidInputs.TextOf(bytes).Split(' ')).Sorted
+        ["keys"] = ([Encoding.Unicode.GetBytes("tenant-1 tenant-2 tenant-3")], bytes =>
+            KeyList.Of(ValidInputs.TextOf(bytes).Split(' ')).Sorted
         ),
         ["cache batch"] = ([ValidInputs.CacheBatch], bytes => CacheMessages.ReadBatch(bytes, out _)),
         ["catch-up"] = (
@@ -76,15 +65,13 @@ public sealed class ParserFuzzTests
             [CacheMessages.WriteAbsent([(ValidInputs.Member, TimeSpan.FromSeconds(3))])],
             bytes => CacheMessages.ReadAbsent(bytes)
         ),
-        ["presence frame"] = (
-            ValidInputs.PresenceFrames,
-            bytes => PresenceCodec.Read(bytes) is { } read ? PresenceCodec.Write(read) : null
+        ["presence frame"] = (ValidInputs.PresenceFrames, bytes =>
+            PresenceCodec.Read(bytes) is { } read ? PresenceCodec.Write(read) : null
         ),
         ["request for permits"] = (ValidLimits.Messages, bytes => LimitCodec.Read(bytes)),
         ["answers about permits"] = ([ValidLimits.Answers], bytes => LimitCodec.ReadAnswers(bytes)),
-        ["hub frame"] = (
-            ValidInputs.HubFrames,
-            bytes => HubFrameCodec.Read(bytes) is { } read ? HubFrameCodec.Write(read) : null
+        ["hub frame"] = (ValidInputs.HubFrames, bytes =>
+            HubFrameCodec.Read(bytes) is { } read ? HubFrameCodec.Write(read) : null
         ),
     };
 
@@ -107,9 +94,8 @@ public sealed class ParserFuzzTests
             ],
             ReadSegment
         ),
-        ["member of a witness row"] = (
-            [Utf8($"{ValidInputs.Member}"), Utf8("[2001:db8::1]:7946#5")],
-            bytes => NodeIdentity.TryParse(Text(bytes), out var member) ? $"{member}" : null
+        ["member of a witness row"] = ([Utf8($"{ValidInputs.Member}"), Utf8("[2001:db8::1]:7946#5")], bytes =>
+            NodeIdentity.TryParse(Text(bytes), out var member) ? $"{member}" : null
         ),
         ["address of a seed row"] = (
             [Utf8("10.0.0.1:7946"), Utf8("[2001:db8::1]:7946"), Utf8("web.internal:7946")],
@@ -119,9 +105,8 @@ public sealed class ParserFuzzTests
             [Utf8(string.Join('\n', new MembersFile(5, [ValidInputs.Member.EndPoint]).Lines))],
             bytes => UnlessMalformed(() => MembersFile.Parse(Text(bytes).Split('\n')).Lines)
         ),
-        ["addresses of a service"] = (
-            [Utf8("http://*:8080 https://web.internal:8443/api")],
-            bytes => ServiceAddress.TryParseAll(Text(bytes), IPAddress.Loopback, out var read) ? read : null
+        ["addresses of a service"] = ([Utf8("http://*:8080 https://web.internal:8443/api")], bytes =>
+            ServiceAddress.TryParseAll(Text(bytes), IPAddress.Loopback, out var read) ? read : null
         ),
         ["query"] = ([ValidInputs.Query], bytes => QueryFormat.Decode(bytes)),
         ["beliefs"] = ([ValidInputs.Beliefs], bytes => BeliefsFormat.Decode(ValidInputs.Member, bytes)),

@@ -27,9 +27,8 @@ public sealed class WitnessFuzzTests
         DamageRowsInPartition(cluster, all[0]);
 
         var before = job.History.Count;
-        cluster.Within(
-            120,
-            () => job.History.Count >= before + 5 && cluster.Seconds - job.History[^5].BeganAt < 10
+        cluster.Within(120, () =>
+            job.History.Count >= before + 5 && cluster.Seconds - job.History[^5].BeganAt < 10
         );
         Assert.Single(job.Holders);
     }

@@ -27,10 +27,8 @@ public sealed class DeploymentTests
         var container = Assert.Single(members.Spec.Template.Spec.Containers);
         var port = Assert.Single(service.Spec.Ports);
         Assert.Contains(container.Ports, other => other.ContainerPort == port.Port);
-        Assert.Contains(
-            container.Env,
-            variable =>
-                variable.Name == "Swim__Seeds__0" && variable.Value == $"{service.Metadata.Name}:{port.Port}"
+        Assert.Contains(container.Env, variable =>
+            variable.Name == "Swim__Seeds__0" && variable.Value == $"{service.Metadata.Name}:{port.Port}"
         );
     }
 
@@ -43,9 +41,8 @@ public sealed class DeploymentTests
             strict: true
         );
         var pod = Assert.Single(manifests.OfType<V1Deployment>()).Spec.Template;
-        var headless = Assert.Single(
-            manifests.OfType<V1Service>(),
-            service => service.Spec.ClusterIP == "None"
+        var headless = Assert.Single(manifests.OfType<V1Service>(), service =>
+            service.Spec.ClusterIP == "None"
         );
         var settings = pod
             .Spec.Containers.Single()
@@ -55,9 +52,8 @@ public sealed class DeploymentTests
         Assert.True(headless.Spec.PublishNotReadyAddresses);
         Assert.Equal(pod.Metadata.Labels, headless.Spec.Selector);
         Assert.Contains(settings, setting => setting.Value == $"{headless.Metadata.Name}:7946");
-        Assert.All(
-            settings,
-            setting => Assert.NotNull(typeof(SwimOptions).GetProperty(setting.Name.Split("__")[1]))
+        Assert.All(settings, setting =>
+            Assert.NotNull(typeof(SwimOptions).GetProperty(setting.Name.Split("__")[1]))
         );
     }
 
@@ -71,13 +67,10 @@ public sealed class DeploymentTests
             .ToList();
 
         Assert.NotEmpty(services);
-        Assert.All(
-            services,
-            service =>
-                Assert.Contains(
-                    service.Spec.Ports ?? [],
-                    port => port is { Port: 7946, Protocol: null or "TCP", AppProtocol: "tcp" }
-                )
+        Assert.All(services, service =>
+            Assert.Contains(service.Spec.Ports ?? [], port =>
+                port is { Port: 7946, Protocol: null or "TCP", AppProtocol: "tcp" }
+            )
         );
     }
 
@@ -88,16 +81,13 @@ public sealed class DeploymentTests
         var deployments = AllManifests().OfType<V1Deployment>().ToList();
 
         Assert.NotEmpty(deployments);
-        Assert.All(
-            deployments,
-            deployment =>
-            {
-                var pod = deployment.Spec.Template;
-                var spread = Assert.Single(pod.Spec.TopologySpreadConstraints);
-                Assert.Equal(pod.Metadata.Labels, spread.LabelSelector.MatchLabels);
-                Assert.Equal(["pod-template-hash"], spread.MatchLabelKeys);
-            }
-        );
+        Assert.All(deployments, deployment =>
+        {
+            var pod = deployment.Spec.Template;
+            var spread = Assert.Single(pod.Spec.TopologySpreadConstraints);
+            Assert.Equal(pod.Metadata.Labels, spread.LabelSelector.MatchLabels);
+            Assert.Equal(["pod-template-hash"], spread.MatchLabelKeys);
+        });
     }
 
     [Fact]
@@ -111,24 +101,20 @@ public sealed class DeploymentTests
 
         Assert.NotEmpty(pods);
         Assert.Empty(AllManifests().OfType<V1Secret>());
-        Assert.All(
-            pods,
-            pod =>
-            {
-                var container = pod.Containers.Single();
-                var file = Assert.Single(container.Env, variable => variable.Name == "Swim__KeysFile").Value;
-                var mount = Assert.Single(
-                    container.VolumeMounts,
-                    mount => file == $"{mount.MountPath}/swim.keys"
-                );
-                var secret = pod.Volumes.Single(volume => volume.Name == mount.Name).Secret;
-                Assert.NotNull(pod.SecurityContext.FsGroup);
-                Assert.Contains(
-                    $"kubectl create secret generic {secret.SecretName} --from-file=swim.keys",
-                    RepositoryFiles.Read("deploy/README.md")
-                );
-            }
-        );
+        Assert.All(pods, pod =>
+        {
+            var container = pod.Containers.Single();
+            var file = Assert.Single(container.Env, variable => variable.Name == "Swim__KeysFile").Value;
+            var mount = Assert.Single(container.VolumeMounts, mount =>
+                file == $"{mount.MountPath}/swim.keys"
+            );
+            var secret = pod.Volumes.Single(volume => volume.Name == mount.Name).Secret;
+            Assert.NotNull(pod.SecurityContext.FsGroup);
+            Assert.Contains(
+                $"kubectl create secret generic {secret.SecretName} --from-file=swim.keys",
+                RepositoryFiles.Read("deploy/README.md")
+            );
+        });
     }
 
     [Fact]
@@ -236,9 +222,8 @@ public sealed class DeploymentTests
             )
             .ToArray();
 
-        Assert.All(
-            settings,
-            setting => Assert.NotNull(typeof(SwimOptions).GetProperty(setting.Key.Split(':')[0]))
+        Assert.All(settings, setting =>
+            Assert.NotNull(typeof(SwimOptions).GetProperty(setting.Key.Split(':')[0]))
         );
 
         SwimNodeOptions? node = null;

@@ -82,9 +82,8 @@ public sealed class SlipTests : IDisposable
     [Fact]
     public async Task Keys_that_code_sets_beside_a_file_of_keys_stop_the_start()
     {
-        using var host = Create(
-            "Swim:KeysFile=FILE",
-            swim => swim.Configure(options => options.Keys.Add(Key))
+        using var host = Create("Swim:KeysFile=FILE", swim =>
+            swim.Configure(options => options.Keys.Add(Key))
         );
         var refused = await Assert.ThrowsAsync<OptionsValidationException>(() =>
             host.StartAsync(Deadline.Token)
@@ -142,9 +141,8 @@ public sealed class SlipTests : IDisposable
     public async Task A_job_that_ignores_its_cancellation_is_named_and_keeps_no_host_from_ending()
     {
         using var patience = new CancellationTokenSource();
-        var host = Create(
-            "Swim:Name=a",
-            swim => swim.AddClusterJob<Deaf>(options => options.SettleTime = TimeSpan.FromMilliseconds(1))
+        var host = Create("Swim:Name=a", swim =>
+            swim.AddClusterJob<Deaf>(options => options.SettleTime = TimeSpan.FromMilliseconds(1))
         );
         await host.StartAsync(Deadline.Token);
         await _log.UntilAsync(Deaf.Runs, 1, "the job begins");

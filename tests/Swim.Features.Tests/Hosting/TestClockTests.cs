@@ -107,9 +107,8 @@ public sealed class TestClockTests : IAsyncLifetime
         result.SetResult(7);
 
         Assert.Equal(7, await waiting);
-        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(
-            "limit",
-            () => _cluster.AdvanceUntilAsync(result.Task, -Minute, Deadline.Token)
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>("limit", () =>
+            _cluster.AdvanceUntilAsync(result.Task, -Minute, Deadline.Token)
         );
     }
 
@@ -122,9 +121,8 @@ public sealed class TestClockTests : IAsyncLifetime
         string cause
     )
     {
-        var hosts = await FormAsync(
-            2,
-            swim => swim.AddClusterRateLimits().AddMessageHandler("price", (_, _, _) => default)
+        var hosts = await FormAsync(2, swim =>
+            swim.AddClusterRateLimits().AddMessageHandler("price", (_, _, _) => default)
         );
         await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
         await SplitAsync(hosts[1]);
@@ -211,9 +209,8 @@ public sealed class TestClockTests : IAsyncLifetime
     {
         for (var round = 0; round < 12; round++)
         {
-            var hosts = await FormAsync(
-                3,
-                swim => swim.Configure(options => options.FastCrashDetection = true)
+            var hosts = await FormAsync(3, swim =>
+                swim.Configure(options => options.FastCrashDetection = true)
             );
             await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
 
@@ -255,9 +252,8 @@ public sealed class TestClockTests : IAsyncLifetime
 
         await WarningAsync(hosts[0], "all running test hosts into one group");
         await CrashAllAsync();
-        Assert.Single(
-            hosts[0].Log.GetSnapshot(),
-            entry => entry.Message.StartsWith("Split", StringComparison.Ordinal)
+        Assert.Single(hosts[0].Log.GetSnapshot(), entry =>
+            entry.Message.StartsWith("Split", StringComparison.Ordinal)
         );
     }
 
@@ -278,13 +274,10 @@ public sealed class TestClockTests : IAsyncLifetime
         await Assert.ThrowsAsync<TimeoutException>(() => Task.WhenAll(calls));
 
         Assert.Equal(2, calls.Count);
-        Assert.All(
-            hosts,
-            host =>
-                Assert.DoesNotContain(
-                    host.Log.GetSnapshot(),
-                    entry => entry.Message.Contains("runs late", StringComparison.Ordinal)
-                )
+        Assert.All(hosts, host =>
+            Assert.DoesNotContain(host.Log.GetSnapshot(), entry =>
+                entry.Message.Contains("runs late", StringComparison.Ordinal)
+            )
         );
     }
 

@@ -24,9 +24,8 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
     [Trait("Tier", "Slow")]
     public async Task The_others_see_a_crash_as_the_end_of_a_process_and_get_no_handover()
     {
-        var hosts = await FormAsync(
-            3,
-            swim => AddJob(swim.Services.AddHealthChecks().AddSwim().Services.AddSwim(), schedule: null)
+        var hosts = await FormAsync(3, swim =>
+            AddJob(swim.Services.AddHealthChecks().AddSwim().Services.AddSwim(), schedule: null)
         );
         await AdvanceAsync(5);
         var holder = hosts[Assert.Single(_runs).Host];
@@ -151,13 +150,11 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
 
         Assert.Equal(began + (10 * Minute), _clock.GetUtcNow());
         Assert.Equal(Enumerable.Range(1, 10), _runs.Select(run => run.At!.Value.Minute));
-        Assert.All(
-            hosts,
-            host => Assert.All(host.Cluster.Evidence, piece => Assert.Equal(EvidenceKind.Joined, piece.Kind))
+        Assert.All(hosts, host =>
+            Assert.All(host.Cluster.Evidence, piece => Assert.Equal(EvidenceKind.Joined, piece.Kind))
         );
-        Assert.All(
-            hosts,
-            host => Assert.DoesNotContain(host.Log.GetSnapshot(), entry => entry.Level >= LogLevel.Warning)
+        Assert.All(hosts, host =>
+            Assert.DoesNotContain(host.Log.GetSnapshot(), entry => entry.Level >= LogLevel.Warning)
         );
     }
 
@@ -251,9 +248,8 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
         Assert.Contains("AddSingleton<TimeProvider>", error.Message, StringComparison.Ordinal);
 
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>("time", () => AdvanceAsync(-1));
-        await Assert.ThrowsAsync<ArgumentException>(
-            "host",
-            () => new SwimTestCluster().CrashAsync(host.Services, Deadline.Token)
+        await Assert.ThrowsAsync<ArgumentException>("host", () =>
+            new SwimTestCluster().CrashAsync(host.Services, Deadline.Token)
         );
         Assert.Throws<ArgumentException>("groups", () => _cluster.Split());
         Assert.Throws<ArgumentException>("groups", () => _cluster.Split([host.Services], [host.Services]));
@@ -266,14 +262,11 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
     {
         var inbox = new ConcurrentQueue<string>();
         swim.Services.AddSingleton(inbox);
-        swim.AddMessageHandler(
-            "news",
-            (_, message, _) =>
-            {
-                inbox.Enqueue(Encoding.UTF8.GetString(message.Payload.Span));
-                return default;
-            }
-        );
+        swim.AddMessageHandler("news", (_, message, _) =>
+        {
+            inbox.Enqueue(Encoding.UTF8.GetString(message.Payload.Span));
+            return default;
+        });
     }
 
     private async Task PublishAsync(TestHost host, string text)

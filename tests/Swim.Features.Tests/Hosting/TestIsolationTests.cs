@@ -159,25 +159,22 @@ public sealed class TestIsolationTests : NodeTests
         services.AddSwim().AddDatabaseSeeds(SqliteFactory.Instance, $"Data Source={Folder["seeds.db"]}");
         services.AddSwim("blue").AddSeeds(_ => throw new InvalidOperationException("a provider was created"));
         services.AddKeyedSingleton<ISwimKeyProvider>("blue", (_, _) => new FileKeyProvider(Folder["keys"]));
-        services.PostConfigure<SwimOptions>(
-            "blue",
-            options =>
-            {
-                options.DrainTime = TimeSpan.FromHours(1);
-                options.ConfigureNode = node =>
-                    node with
-                    {
-                        BindEndPoint = address,
-                        AdvertiseEndPoint = address,
-                        Seeds = [SeedAddress.Parse($"{address}")],
-                        SeedProviders = [new StaticSeedProvider(SeedAddress.Parse($"{address}"))],
-                        MembersPath = Folder["blue-members"],
-                        RecordingPath = Folder["blue-recording"],
-                        Keys = [],
-                        EventQueueCapacity = 77,
-                    };
-            }
-        );
+        services.PostConfigure<SwimOptions>("blue", options =>
+        {
+            options.DrainTime = TimeSpan.FromHours(1);
+            options.ConfigureNode = node =>
+                node with
+                {
+                    BindEndPoint = address,
+                    AdvertiseEndPoint = address,
+                    Seeds = [SeedAddress.Parse($"{address}")],
+                    SeedProviders = [new StaticSeedProvider(SeedAddress.Parse($"{address}"))],
+                    MembersPath = Folder["blue-members"],
+                    RecordingPath = Folder["blue-recording"],
+                    Keys = [],
+                    EventQueueCapacity = 77,
+                };
+        });
     }
 
     private sealed class Report(ChannelWriter<bool> runs) : IClusterJob

@@ -18,13 +18,11 @@ public sealed class FollowerTests
         _cluster.Run(2);
         all[3].Leave();
         _cluster.Run(2);
-        Assert.All(
-            all,
-            one =>
-                Assert.Equal(
-                    [new(all[0].Identity, 100, ""), new(all[2].Identity, 1, "")],
-                    choice.From(one.Member.Snapshot)
-                )
+        Assert.All(all, one =>
+            Assert.Equal(
+                [new(all[0].Identity, 100, ""), new(all[2].Identity, 1, "")],
+                choice.From(one.Member.Snapshot)
+            )
         );
         var maker = new MapMaker(new());
         var map = Next(OwnershipMap.Empty)!;
@@ -42,9 +40,8 @@ public sealed class FollowerTests
     public void A_member_is_called_until_it_drains_leaves_or_is_down_also_by_a_reader_that_missed_that()
     {
         List<ServiceTable> tables = [];
-        var all = _cluster.Form(
-            5,
-            prepare: machine => machine.Attach = process => tables.Add(VirtualDiscovery.Attach(process))
+        var all = _cluster.Form(5, prepare: machine =>
+            machine.Attach = process => tables.Add(VirtualDiscovery.Attach(process))
         );
         Array.ForEach(all, one => one.Tag(Shop));
         _cluster.Run(2);
@@ -71,9 +68,8 @@ public sealed class FollowerTests
     [Fact]
     public void An_address_that_cannot_be_called_is_named_once_however_often_other_tags_change()
     {
-        var all = _cluster.Form(
-            2,
-            prepare: machine => machine.Attach = process => VirtualDiscovery.Attach(process)
+        var all = _cluster.Form(2, prepare: machine =>
+            machine.Attach = process => VirtualDiscovery.Attach(process)
         );
 
         foreach (var load in "12345")
@@ -92,9 +88,8 @@ public sealed class FollowerTests
     [Trait("Tier", "Slow")]
     public void Keys_follow_a_name_of_its_own_to_a_new_address(string names, PlacementKey by, bool stay)
     {
-        var all = _cluster.Form(
-            2,
-            prepare: one => one.Options = one.Options with { Name = names.Split(' ')[one.Number - 1] }
+        var all = _cluster.Form(2, prepare: one =>
+            one.Options = one.Options with { Name = names.Split(' ')[one.Number - 1] }
         );
         var before = Owners();
         all[1].Stop();

@@ -34,13 +34,11 @@ public sealed class MembershipSimulationTests() : SimulationTests(Simulator, Fix
     public void The_checker_finds_a_hint_of_isolation_at_a_member_that_has_lost_no_other(bool doOthersLeave)
     {
         var run = RunWithoutFaults();
-        run.Cluster.After(
-            10,
-            () => run.Fleet.Running[1..(doOthersLeave ? 3 : 1)].ForEach(one => run.Fleet.Stop(one, 0))
+        run.Cluster.After(10, () =>
+            run.Fleet.Running[1..(doOthersLeave ? 3 : 1)].ForEach(one => run.Fleet.Stop(one, 0))
         );
-        run.Cluster.After(
-            12,
-            () => run.Fleet.All[0].Parts.Diagnosis.Hints.Set(SwimHintKind.OthersGone, "", "It is alone.")
+        run.Cluster.After(12, () =>
+            run.Fleet.All[0].Parts.Diagnosis.Hints.Set(SwimHintKind.OthersGone, "", "It is alone.")
         );
 
         Assert.StartsWith("A hint stays", Record.Exception(run.Play)?.Message);

@@ -128,9 +128,8 @@ public sealed class SimulatorTests
         ];
         var run = new FaultRun(Scenario.Of(1) with { Faults = faults });
         List<bool> hasTcp = [];
-        Array.ForEach(
-            [4, 10, 25.5],
-            at => run.Cluster.After(at, () => hasTcp.Add(run.Cluster.Network.HasStreams))
+        Array.ForEach([4, 10, 25.5], at =>
+            run.Cluster.After(at, () => hasTcp.Add(run.Cluster.Network.HasStreams))
         );
 
         run.Play();

@@ -13,26 +13,15 @@ public sealed class StreamsOffTests
         var cluster = new VirtualCluster();
         var job = new VirtualJob(cluster, new ClusterJobOptions());
         var tags = new Dictionary<string, string> { ["long"] = new('x', 1000) };
-        var all = cluster.Form(
-            3,
-            VirtualCluster.Defaults with
-            {
-                Streams = false,
-                Tags = tags,
-            },
-            machine => machine.Application = job
+        var all = cluster.Form(3, VirtualCluster.Defaults with { Streams = false, Tags = tags }, machine =>
+            machine.Application = job
         );
 
         cluster.Run(200);
 
         Assert.Empty(job.History);
-        Assert.All(
-            all,
-            one =>
-                Assert.Contains(
-                    one.Parts.Diagnosis.Hints.Read(),
-                    hint => hint.Text.Contains("turn Streams on")
-                )
+        Assert.All(all, one =>
+            Assert.Contains(one.Parts.Diagnosis.Hints.Read(), hint => hint.Text.Contains("turn Streams on"))
         );
     }
 
@@ -71,16 +60,14 @@ public sealed class StreamsOffTests
         all.ForEach(one => one.Cache.Get("price", 1));
         all[0].Presence.TrackMany(100);
         all[0].Cache.Memory.Remove("price");
-        cluster.Within(
-            1,
-            () => all.TrueForAll(one => !one.Cache.Has("price") && one.Presence.Count() == 100)
+        cluster.Within(1, () =>
+            all.TrueForAll(one => !one.Cache.Has("price") && one.Presence.Count() == 100)
         );
 
         job.Runners[0].Crash();
         cluster.Within(30, () => job.History.Count == 2);
-        Assert.All(
-            cluster.Machines,
-            one => Assert.Equal((0, 0), (one.Messages.Dials, one.Logged(ItemNeedsStream)))
+        Assert.All(cluster.Machines, one =>
+            Assert.Equal((0, 0), (one.Messages.Dials, one.Logged(ItemNeedsStream)))
         );
     }
 }

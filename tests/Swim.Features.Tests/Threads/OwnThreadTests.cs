@@ -60,9 +60,8 @@ public sealed class OwnThreadTests : NodeTests
         var options = TestCluster.Options with { Tags = new Dictionary<string, string> { [Topic] = "on" } };
         var first = Cluster.Start(options);
         var second = Cluster.Start(options, first);
-        Array.ForEach(
-            [first, second],
-            node => Private.Read<NodeLoop>(node, "_loop").Streams!.CutOff(!hasTcp)
+        Array.ForEach([first, second], node =>
+            Private.Read<NodeLoop>(node, "_loop").Streams!.CutOff(!hasTcp)
         );
         var (one, oneMemory) = CacheAt(first);
         var (other, otherMemory) = CacheAt(second);

@@ -92,10 +92,7 @@ internal sealed class TracedCacheWorkload : Workload
     public override void Prepare(VirtualMachine machine)
     {
         // An earlier process on this machine may have had the tag of the cache.
-        machine.Options = machine.Options with
-        {
-            Tags = Defaults.Tags,
-        };
+        machine.Options = machine.Options with { Tags = Defaults.Tags };
 
         if (NextHasCache)
         {

@@ -21,9 +21,8 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
             swim.AddDatabaseWitness(Name).Services.AddSingleton(Source)
         );
         var missing = $"Data Source={_folder["missing"]}/witness.db;Pooling=False";
-        var failing = await StartAsync(
-            first.Cluster,
-            swim => swim.AddDatabaseWitness(SqliteFactory.Instance, missing)
+        var failing = await StartAsync(first.Cluster, swim =>
+            swim.AddDatabaseWitness(SqliteFactory.Instance, missing)
         );
         await StartAsync(first.Cluster, _ => { });
         var page = first.Services.GetKeyedServices<IDashboardPage>("").Single(one => one.Name == "witness");
@@ -54,17 +53,14 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
     [Fact]
     public async Task A_mistake_in_the_call_says_what_to_write()
     {
-        await AssertRefusedAsync(
-            "AddDatabaseWitness found no DbDataSource",
-            swim => swim.AddDatabaseWitness()
+        await AssertRefusedAsync("AddDatabaseWitness found no DbDataSource", swim =>
+            swim.AddDatabaseWitness()
         );
-        await AssertRefusedAsync(
-            "ConnectionStrings",
-            swim => swim.AddDatabaseWitness(SqliteFactory.Instance, " ")
+        await AssertRefusedAsync("ConnectionStrings", swim =>
+            swim.AddDatabaseWitness(SqliteFactory.Instance, " ")
         );
-        await AssertRefusedAsync(
-            "as in swim_witness",
-            swim => swim.AddDatabaseWitness(options => options.TableName = "a; DROP TABLE b")
+        await AssertRefusedAsync("as in swim_witness", swim =>
+            swim.AddDatabaseWitness(options => options.TableName = "a; DROP TABLE b")
         );
         await AssertRefusedAsync("only one witness", swim => swim.AddDatabaseWitness().AddDatabaseWitness());
 
@@ -88,17 +84,12 @@ public sealed class SqliteWitnessTests : WitnessDatabaseCases
     [Fact]
     public async Task A_driver_that_counts_no_changed_rows_gives_an_error_that_names_the_cause()
     {
-        var table = Connect(
-            new SourceOf(
-                ConnectionString,
-                () =>
-                {
-                    var connection = new UncountedConnection(ConnectionString);
-                    connection.Open();
-                    return connection;
-                }
-            )
-        );
+        var table = Connect(new SourceOf(ConnectionString, () =>
+            {
+                var connection = new UncountedConnection(ConnectionString);
+                connection.Open();
+                return connection;
+            }));
         await RegisterAsync(table);
 
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>

@@ -102,10 +102,8 @@ public sealed class HandoverRequestBytesTests
         GoldenBytes.AssertEqual("02 02 04030201 01", reply.Content);
         GoldenBytes.AssertEqual("01 0100 'a' 01000000 00000000 01", reply.Items[1].Content.Span);
         Assert.Equal(("swim:blank", "swim:piece"), (request.Items[1].Key, reply.Items[1].Key));
-        Assert.All(
-            [request.Items[1], reply.Items[1]],
-            item =>
-                Assert.Equal((SharedItemKind.Answer, State.Owner, 7UL), (item.Kind, item.Owner, item.Version))
+        Assert.All([request.Items[1], reply.Items[1]], item =>
+            Assert.Equal((SharedItemKind.Answer, State.Owner, 7UL), (item.Kind, item.Owner, item.Version))
         );
     }
 

@@ -119,17 +119,11 @@ public sealed partial class ServiceCallTests : NodeTests
     {
         var received = new TaskCompletionSource<int[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var host = await TestHost
-            .Create(swim =>
-                swim.AddMessageHandler(
-                    "sizes",
-                    SizesJson.Default.Int32Array,
-                    (_, sizes, _) =>
-                    {
-                        received.SetResult(sizes);
-                        return default;
-                    }
-                )
-            )
+            .Create(swim => swim.AddMessageHandler("sizes", SizesJson.Default.Int32Array, (_, sizes, _) =>
+                {
+                    received.SetResult(sizes);
+                    return default;
+                }))
             .StartedAsync();
 
         await host

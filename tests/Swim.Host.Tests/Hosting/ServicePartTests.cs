@@ -37,9 +37,8 @@ public sealed class ServicePartTests : NodeTests
         var answers = host.Cluster.QueryAsync("ping", filter: filter, cancellationToken: Deadline.Token);
 
         Assert.Empty(await answers.ToListAsync(Deadline.Token));
-        await Assert.ThrowsAsync<ArgumentException>(
-            "lifetime",
-            () => host.Cluster.SetStateAsync("key", "", TimeSpan.Zero, Deadline.Token)
+        await Assert.ThrowsAsync<ArgumentException>("lifetime", () =>
+            host.Cluster.SetStateAsync("key", "", TimeSpan.Zero, Deadline.Token)
         );
     }
 
@@ -49,9 +48,8 @@ public sealed class ServicePartTests : NodeTests
 
     [Fact]
     public void A_handler_without_a_name_is_refused_when_it_is_added() =>
-        Assert.Throws<ArgumentException>(
-            "name",
-            () => new ServiceCollection().AddSwim().AddQueryHandler("", (_, _) => "answer")
+        Assert.Throws<ArgumentException>("name", () =>
+            new ServiceCollection().AddSwim().AddQueryHandler("", (_, _) => "answer")
         );
 
     [Fact]

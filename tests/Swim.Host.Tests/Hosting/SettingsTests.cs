@@ -79,10 +79,8 @@ public sealed class SettingsTests
     public void A_section_that_the_program_chose_takes_the_place_of_the_usual_one() =>
         Assert.Equal(
             "own",
-            Read(
-                "Lanes=8",
-                services =>
-                    services.AddSwim().Bind(TestHost.Configuration(("Other:Name", "own")).GetSection("Other"))
+            Read("Lanes=8", services =>
+                services.AddSwim().Bind(TestHost.Configuration(("Other:Name", "own")).GetSection("Other"))
             ).Name
         );
 

@@ -26,9 +26,8 @@ public sealed class TimerQueueTests
             ["Period"] = new(Timer<NodeIdentity>.NewProbeRandomMember(1)),
             ["Gossip"] = new(Timer<NodeIdentity>.NewPeriodicGossip(1)),
         };
-        Array.ForEach(
-            Words(added),
-            word => _queue.Add(timers[word.Split('@')[0]], long.Parse(word.Split('@')[1]))
+        Array.ForEach(Words(added), word =>
+            _queue.Add(timers[word.Split('@')[0]], long.Parse(word.Split('@')[1]))
         );
         Assert.Equal(Words(taken).Select(word => timers[word]), Take(now));
         Assert.Equal(next, _queue.Earliest);

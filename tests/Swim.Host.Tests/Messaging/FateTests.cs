@@ -93,10 +93,7 @@ public sealed class FateTests : NodeTests
     private async Task<(SwimNode Caller, SwimNode Other)> ConnectedPairAsync()
     {
         // A member checks ports only while it has had a datagram within eight probe periods, which must hold on a busy machine too.
-        var config = TestCluster.Options.Config with
-        {
-            ProbePeriod = TimeSpan.FromSeconds(5),
-        };
+        var config = TestCluster.Options.Config with { ProbePeriod = TimeSpan.FromSeconds(5) };
         var nodes = await Cluster.FormAsync(
             2,
             TestCluster.Options with

@@ -23,9 +23,8 @@ public sealed class HandlerTests : IAsyncDisposable
     [Fact]
     public async Task A_typed_call_gets_its_reply_or_the_exception_of_its_handler()
     {
-        var (caller, server) = await PairAsync(
-            "price",
-            swim => swim.AddCallHandler("price", ShopJson.Default.Order, ShopJson.Default.Int32, Price)
+        var (caller, server) = await PairAsync("price", swim =>
+            swim.AddCallHandler("price", ShopJson.Default.Order, ShopJson.Default.Int32, Price)
         );
 
         Assert.Equal(30, await CallAsync(new Order(3, "tea")));
@@ -61,9 +60,8 @@ public sealed class HandlerTests : IAsyncDisposable
     public async Task A_class_handles_messages_and_marks_in_order_each_in_a_scope_of_its_own()
     {
         var seen = new ConcurrentQueue<string>();
-        var (sender, server) = await PairAsync(
-            "orders",
-            swim => swim.AddMessageHandler<Recorder>("orders").Services.AddSingleton(seen)
+        var (sender, server) = await PairAsync("orders", swim =>
+            swim.AddMessageHandler<Recorder>("orders").Services.AddSingleton(seen)
         );
 
         await sender.SendAsync(server, "orders", "1", Deadline.Token);
@@ -111,11 +109,9 @@ public sealed class HandlerTests : IAsyncDisposable
         var counts = new ConcurrentQueue<int>();
         var running = 0;
         using var release = new SemaphoreSlim(0);
-        var (caller, server) = await PairAsync(
-            "resize",
-            swim =>
-                swim.ConfigureMessaging(options => options.MaxBytesInHandler = 1_000_000)
-                    .AddMessageHandler("resize", WaitAsync)
+        var (caller, server) = await PairAsync("resize", swim =>
+            swim.ConfigureMessaging(options => options.MaxBytesInHandler = 1_000_000)
+                .AddMessageHandler("resize", WaitAsync)
         );
         int[] sizes = [.. Enumerable.Repeat(300_000, 7), 2_000_000];
         var calls = sizes
@@ -152,13 +148,11 @@ public sealed class HandlerTests : IAsyncDisposable
     {
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var running = 0;
-        var (caller, server) = await PairAsync(
-            "batch",
-            swim =>
-                swim.ConfigureMessaging(options =>
-                        (options.MaxBytesInHandler, options.MaxCallsInFlight) = (maxBytes, maxCalls)
-                    )
-                    .AddMessageHandler("batch", WaitAsync)
+        var (caller, server) = await PairAsync("batch", swim =>
+            swim.ConfigureMessaging(options =>
+                    (options.MaxBytesInHandler, options.MaxCallsInFlight) = (maxBytes, maxCalls)
+                )
+                .AddMessageHandler("batch", WaitAsync)
         );
 
         // The handler ignores its token, so the calls that their caller has cancelled keep their place in it.
@@ -295,17 +289,11 @@ public sealed class HandlerTests : IAsyncDisposable
             "messaging.client.sent.messages",
             "messaging.process.duration",
         ];
-        Assert.All(
-            metrics,
-            metric =>
-                Assert.Equal(
-                    1,
-                    _collected.Of(
-                        metric,
-                        ("messaging.destination.name", name),
-                        ("server.address", "127.0.0.1")
-                    )
-                )
+        Assert.All(metrics, metric =>
+            Assert.Equal(
+                1,
+                _collected.Of(metric, ("messaging.destination.name", name), ("server.address", "127.0.0.1"))
+            )
         );
 
         bool IsOurs(string span) => span.EndsWith(name, StringComparison.Ordinal);

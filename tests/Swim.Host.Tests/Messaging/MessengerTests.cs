@@ -91,9 +91,8 @@ public sealed class MessengerTests : NodeTests
 
         foreach (var read in await Task.WhenAll(reading))
         {
-            Assert.All(
-                payloads.Zip(read),
-                pair => Assert.True(pair.Second.Payload.Span.SequenceEqual(pair.First))
+            Assert.All(payloads.Zip(read), pair =>
+                Assert.True(pair.Second.Payload.Span.SequenceEqual(pair.First))
             );
             Assert.Equal((SwimMessageKind.Farewell, nodes[0].Identity), (read[^1].Kind, read[^1].Sender));
         }

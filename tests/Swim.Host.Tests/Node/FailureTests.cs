@@ -24,9 +24,8 @@ public sealed class FailureTests : NodeTests
         Assert.Same(Fault, await Record.ExceptionAsync(() => node.Completion.Within("the loop fails")));
         Assert.Same(Fault, Assert.Single(log.Entries(TestLog.LoopFailed)).Exception);
         Assert.NotEqual(0, await reading.Within("the stream ends"));
-        await Assert.AllAsync(
-            asked,
-            one => Assert.ThrowsAnyAsync<InvalidOperationException>(() => one.Within("it ends"))
+        await Assert.AllAsync(asked, one =>
+            Assert.ThrowsAnyAsync<InvalidOperationException>(() => one.Within("it ends"))
         );
 
         // The peer was seen before the fault came to light.

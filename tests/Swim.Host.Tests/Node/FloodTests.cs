@@ -271,9 +271,8 @@ public sealed class FloodTests : NodeTests
 
         foreach (var identity in before)
         {
-            Assert.DoesNotContain(
-                Cluster.Log.Entries(TestLog.MemberDown),
-                entry => entry.Message.Contains(identity.ToString(), StringComparison.Ordinal)
+            Assert.DoesNotContain(Cluster.Log.Entries(TestLog.MemberDown), entry =>
+                entry.Message.Contains(identity.ToString(), StringComparison.Ordinal)
             );
         }
 

@@ -25,10 +25,7 @@ public sealed class FocaWireTests : NodeTests
 
         // By default, a broadcast is sent in four packets, and on a busy machine all can go to the second member, whose answers to the
         // repeated join come in a burst. Without the multiplier, it is sent in 255, which include a probe of the first member.
-        var repeating = Options with
-        {
-            Config = Options.Config with { TransmissionMultiplier = 0 },
-        };
+        var repeating = Options with { Config = Options.Config with { TransmissionMultiplier = 0 } };
         var third = Cluster.Start(repeating, stores[2], second);
         await first.SeesAsync(second, third);
         await third.SeesAsync(first, second);

@@ -22,9 +22,8 @@ public sealed class NodeBoundsTests : NodeTests
 
         await node.SetStateAsync("key", "", longest, Deadline.Token);
 
-        await Assert.ThrowsAsync<ArgumentException>(
-            "lifetime",
-            () => node.SetStateAsync("key", "", longest + TimeSpan.FromTicks(1), Deadline.Token)
+        await Assert.ThrowsAsync<ArgumentException>("lifetime", () =>
+            node.SetStateAsync("key", "", longest + TimeSpan.FromTicks(1), Deadline.Token)
         );
     }
 

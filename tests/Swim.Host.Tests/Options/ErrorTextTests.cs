@@ -38,10 +38,8 @@ public sealed class ErrorTextTests
             (Good with { EventQueueCapacity = -3 }, "but is -3"),
         ];
 
-        Assert.All(
-            cases,
-            each =>
-                Assert.Contains(each.Text, Assert.Throws<ArgumentException>(each.Options.Validate).Message)
+        Assert.All(cases, each =>
+            Assert.Contains(each.Text, Assert.Throws<ArgumentException>(each.Options.Validate).Message)
         );
     }
 

@@ -140,17 +140,14 @@ public sealed class AgentTraceTests
 
         // The model has an operator for each of these.
         Assert.Contains(steps, step => step.Entry.Event.IsLeaveCluster);
-        Assert.Contains(
-            effects,
-            effect => effect is Effect<NodeIdentity>.Notify { Item.Kind: SwimEventKind.Rejoined }
+        Assert.Contains(effects, effect =>
+            effect is Effect<NodeIdentity>.Notify { Item.Kind: SwimEventKind.Rejoined }
         );
-        Assert.Contains(
-            effects,
-            effect => effect is Effect<NodeIdentity>.Send { Item.Header.Kind: MessageKind.PingReq }
+        Assert.Contains(effects, effect =>
+            effect is Effect<NodeIdentity>.Send { Item.Header.Kind: MessageKind.PingReq }
         );
-        Assert.Contains(
-            effects,
-            effect => effect is Effect<NodeIdentity>.Send { Item.Header.Kind: MessageKind.TurnUndead }
+        Assert.Contains(effects, effect =>
+            effect is Effect<NodeIdentity>.Send { Item.Header.Kind: MessageKind.TurnUndead }
         );
     }
 }

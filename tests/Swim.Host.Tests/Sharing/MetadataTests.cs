@@ -10,9 +10,8 @@ public sealed class MetadataTests : NodeTests
         var silent = cluster.Start();
         var web = cluster.Start(Defaults with { Name = "web-1", Tags = tags }, silent);
         var first = Said();
-        Assert.All(
-            [silent, web],
-            at => Assert.NotEqual(Guid.Empty, at.Member.Snapshot.GetMetadata(silent.Identity).InstanceId)
+        Assert.All([silent, web], at =>
+            Assert.NotEqual(Guid.Empty, at.Member.Snapshot.GetMetadata(silent.Identity).InstanceId)
         );
         web.Leave();
         cluster.After(1, () => web.Do(web.Member.Rejoin));
@@ -58,10 +57,8 @@ public sealed class MetadataTests : NodeTests
 
         foreach (var node in nodes)
         {
-            await node.HearsOfAsync(
-                nodes[1],
-                "knows the long tag",
-                metadata => metadata.Tags.GetValueOrDefault("k") == long64
+            await node.HearsOfAsync(nodes[1], "knows the long tag", metadata =>
+                metadata.Tags.GetValueOrDefault("k") == long64
             );
         }
 

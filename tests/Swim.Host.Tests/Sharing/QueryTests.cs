@@ -36,9 +36,8 @@ public sealed class QueryTests : NodeTests
     public async Task A_service_answers_by_a_handler_of_its_container()
     {
         using var host = TestHost.Create(member =>
-            member.AddQueryHandler(
-                "version",
-                _ => (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(new byte[] { 7 })
+            member.AddQueryHandler("version", _ =>
+                (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(new byte[] { 7 })
             )
         );
         await host.StartAsync(Deadline.Token);
@@ -57,9 +56,8 @@ public sealed class QueryTests : NodeTests
         var node = Cluster.Start();
         Refuses("name must have", () => node.QueryAsync(""));
         Refuses("timeout must be", () => node.QueryAsync("ping", timeout: TimeSpan.Zero));
-        Refuses(
-            "payload must take at most 65536 bytes with the name and the filter",
-            () => node.QueryAsync("ping", new byte[65536])
+        Refuses("payload must take at most 65536 bytes with the name and the filter", () =>
+            node.QueryAsync("ping", new byte[65536])
         );
 
         var options = TestCluster.Options with

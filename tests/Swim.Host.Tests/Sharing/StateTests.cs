@@ -22,13 +22,11 @@ public sealed class StateTests : NodeTests
         }
 
         Assert.Equal("empty", Assert.Single(node.Snapshot.States).Key);
-        await Assert.ThrowsAsync<ArgumentException>(
-            "lifetime",
-            () => node.SetStateAsync("key", "", TimeSpan.Zero, Deadline.Token)
+        await Assert.ThrowsAsync<ArgumentException>("lifetime", () =>
+            node.SetStateAsync("key", "", TimeSpan.Zero, Deadline.Token)
         );
-        await Assert.ThrowsAsync<ArgumentException>(
-            "key",
-            () => node.RemoveStateAsync("swim:keys", Deadline.Token)
+        await Assert.ThrowsAsync<ArgumentException>("key", () =>
+            node.RemoveStateAsync("swim:keys", Deadline.Token)
         );
         await node.LeaveAsync(Deadline.Token);
         await Assert.ThrowsAsync<SwimException>(() => node.RemoveStateAsync("empty", Deadline.Token));

@@ -160,9 +160,8 @@ public sealed class StateWatchTests : NodeTests
         var node = Cluster.Start();
 
         Assert.Throws<ArgumentException>("key", () => node.WatchSharedKeyAsync("", Deadline.Token));
-        Assert.Throws<ArgumentException>(
-            "prefix",
-            () => node.WatchSharedPrefixAsync("swim:", Deadline.Token)
+        Assert.Throws<ArgumentException>("prefix", () =>
+            node.WatchSharedPrefixAsync("swim:", Deadline.Token)
         );
     }
 

@@ -176,14 +176,12 @@ public sealed class SigningTests
         Assert.Equal(before, all[1].Identity);
         all[1].Leave();
         cluster.Within(2, () => all[0].Member.Snapshot.RecordOf(before).HasLeft);
-        Assert.All(
-            all,
-            one =>
-                Assert.NotEmpty(
-                    ReplayedNode
-                        .Of(new MemoryStream(one.Process.Recording.ToArray()), IncarnationSignatures.Recorded)
-                        .Steps
-                )
+        Assert.All(all, one =>
+            Assert.NotEmpty(
+                ReplayedNode
+                    .Of(new MemoryStream(one.Process.Recording.ToArray()), IncarnationSignatures.Recorded)
+                    .Steps
+            )
         );
     }
 

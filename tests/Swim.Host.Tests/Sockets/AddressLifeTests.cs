@@ -80,19 +80,16 @@ public sealed class AddressLifeTests
     /// <summary>The system sends everything of IPv6 from the source.</summary>
     private static string Choose(string machine, string? source, SwimNodeOptions options)
     {
-        var listed = Array.ConvertAll(
-            machine.Split(' '),
-            text => new OwnAddress(
-                IPAddress.Parse(text.TrimEnd('T', 'X', 'O')),
-                text[^1] == 'O' ? "eth1" : "eth0",
-                Life: text[^1] switch
-                {
-                    'T' => AddressLife.Temporary,
-                    'X' => AddressLife.Deprecated,
-                    _ => AddressLife.Stable,
-                }
-            )
-        );
+        var listed = Array.ConvertAll(machine.Split(' '), text => new OwnAddress(
+            IPAddress.Parse(text.TrimEnd('T', 'X', 'O')),
+            text[^1] == 'O' ? "eth1" : "eth0",
+            Life: text[^1] switch
+            {
+                'T' => AddressLife.Temporary,
+                'X' => AddressLife.Deprecated,
+                _ => AddressLife.Stable,
+            }
+        ));
         var onAll = options with
         {
             BindEndPoint = new(IPAddress.IPv6Any, 7946),

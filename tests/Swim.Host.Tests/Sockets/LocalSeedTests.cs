@@ -24,12 +24,10 @@ public sealed class LocalSeedTests
 
     private static string Choose(string machine, string seed)
     {
-        var listed = Array.ConvertAll(
-            machine.Split(' '),
-            text =>
-                text.Split('=', '/') is [var name, var address, var bits]
-                    ? new OwnAddress(IPAddress.Parse(address), name, PrefixLength: byte.Parse(bits, null))
-                    : throw new FormatException(text)
+        var listed = Array.ConvertAll(machine.Split(' '), text =>
+            text.Split('=', '/') is [var name, var address, var bits]
+                ? new OwnAddress(IPAddress.Parse(address), name, PrefixLength: byte.Parse(bits, null))
+                : throw new FormatException(text)
         );
         var options = new SwimNodeOptions
         {

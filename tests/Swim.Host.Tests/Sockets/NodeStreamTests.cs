@@ -30,28 +30,24 @@ public sealed class NodeStreamTests : NodeTests
         using var telemetry = new NodeTelemetry(null, null, TimeProvider.System);
         var taken = new List<TcpListener>();
 
-        var (packets, streams) = NodeSockets.Bind(
-            TestCluster.Options,
-            telemetry,
-            endPoint =>
+        var (packets, streams) = NodeSockets.Bind(TestCluster.Options, telemetry, endPoint =>
+        {
+            if (taken.Count < 3)
             {
-                if (taken.Count < 3)
+                taken.Add(new TcpListener(endPoint));
+
+                try
                 {
-                    taken.Add(new TcpListener(endPoint));
-
-                    try
-                    {
-                        taken[^1].Start();
-                    }
-                    catch (SocketException)
-                    {
-                        // Another process has it, which is as good.
-                    }
+                    taken[^1].Start();
                 }
-
-                return new StreamTransport(endPoint, new StreamSettings(), telemetry);
+                catch (SocketException)
+                {
+                    // Another process has it, which is as good.
+                }
             }
-        );
+
+            return new StreamTransport(endPoint, new StreamSettings(), telemetry);
+        });
 
         using (packets)
         using (streams)

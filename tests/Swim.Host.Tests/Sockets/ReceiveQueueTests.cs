@@ -23,9 +23,8 @@ public sealed class ReceiveQueueTests : NodeTests
         gate.Open();
 
         var other = Cluster.Start(TestCluster.Options, node);
-        await other.UntilAsync(
-            "the node answers",
-            snapshot => snapshot.Members.Any(member => member.Identity == node.Identity)
+        await other.UntilAsync("the node answers", snapshot =>
+            snapshot.Members.Any(member => member.Identity == node.Identity)
         );
         Assert.Equal(Capacity, node.Statistics.PacketsRefused[SwimError.Decode]);
     }

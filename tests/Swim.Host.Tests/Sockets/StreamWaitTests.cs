@@ -22,9 +22,8 @@ public sealed class StreamWaitTests
     {
         var clock = new FakeTimeProvider();
         await using var receiver = new TestStreams();
-        await using var sender = new TestStreams(
-            new() { Clock = clock },
-            select: (_, _, _, _) => throw new SocketException((int)SocketError.Interrupted)
+        await using var sender = new TestStreams(new() { Clock = clock }, select: (_, _, _, _) =>
+            throw new SocketException((int)SocketError.Interrupted)
         );
 
         sender.Send(receiver, 1);

@@ -103,8 +103,7 @@ internal sealed record Agent(AgentProcess Process, AgentEvent Listening)
         );
 
     private Task<AgentEvent> UntilAsync(string name, string endPoint, Func<AgentEvent, bool> matches) =>
-        Process.UntilAsync(
-            $"{EndPoint} prints {name} {endPoint}",
-            entry => entry.Name == name && entry.EndPoint == endPoint && matches(entry)
+        Process.UntilAsync($"{EndPoint} prints {name} {endPoint}", entry =>
+            entry.Name == name && entry.EndPoint == endPoint && matches(entry)
         );
 }

@@ -51,13 +51,11 @@ internal static class Watching
     {
         SwimNode[] expected = [.. others];
 
-        return node.UntilAsync(
-            $"sees {expected.Length} others",
-            snapshot =>
-                snapshot
-                    .Members.Select(member => member.Identity)
-                    .ToHashSet()
-                    .SetEquals(expected.Select(other => other.Identity))
+        return node.UntilAsync($"sees {expected.Length} others", snapshot =>
+            snapshot
+                .Members.Select(member => member.Identity)
+                .ToHashSet()
+                .SetEquals(expected.Select(other => other.Identity))
         );
     }
 

@@ -31,14 +31,11 @@ public sealed class StarterContextTests : NodeTests
         var seen = new TaskCompletionSource<string>();
         var host = new TestHost();
         host.AddMember()
-            .AddMessageHandler(
-                "user",
-                (_, _, _) =>
-                {
-                    seen.TrySetResult($"{_user.Value ?? "none"} {1.5}");
-                    return default;
-                }
-            );
+            .AddMessageHandler("user", (_, _, _) =>
+            {
+                seen.TrySetResult($"{_user.Value ?? "none"} {1.5}");
+                return default;
+            });
         SetStartersContext();
         await using var started = await host.StartedAsync();
 

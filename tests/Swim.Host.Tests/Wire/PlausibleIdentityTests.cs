@@ -23,17 +23,14 @@ public sealed class PlausibleIdentityTests
         var highest = PlausibleIdentityCodec.HighestAt(clock);
         var ids = Enumerable.Range(0, 6).Select(at => At(1, at == place ? highest + 1 : highest)).ToArray();
         MemberRecord<NodeIdentity>[] records = [new(ids[3], 0, MemberStatus.Suspect, new(ids[4]))];
-        var items = Array.ConvertAll(
-            ids[4..],
-            id => new SharedItem<NodeIdentity>(
-                SharedItemKind.State,
-                "limit",
-                At(1),
-                id.Generation,
-                0,
-                default
-            )
-        );
+        var items = Array.ConvertAll(ids[4..], id => new SharedItem<NodeIdentity>(
+            SharedItemKind.State,
+            "limit",
+            At(1),
+            id.Generation,
+            0,
+            default
+        ));
         var packet =
             place < 5
                 ? Packet.create(Header(MessageKind.PingReq, ids[0], ids[1], 1, ids[2]), records, default)

@@ -60,9 +60,8 @@ public sealed class KeyedWorkerTests
         var property = typeof(SwimKeyedWorkerOptions).GetProperty(option)!;
 
         var failure = Assert.Throws<ArgumentException>(() =>
-            Add(
-                new ServiceCollection().AddSwim(),
-                options => property.SetValue(options, option == "Name" ? "" : TimeSpan.Zero)
+            Add(new ServiceCollection().AddSwim(), options =>
+                property.SetValue(options, option == "Name" ? "" : TimeSpan.Zero)
             )
         );
 
@@ -74,17 +73,10 @@ public sealed class KeyedWorkerTests
     [InlineData("a\nb", 1000, "Name")]
     [InlineData("a b", 99, "MaxRestartDelay")]
     public void An_odd_option_is_refused(string name, int milliseconds, string option) =>
-        Assert.Throws<ArgumentException>(
-            option,
-            () =>
-                Add(
-                    new ServiceCollection().AddSwim(),
-                    options =>
-                        (options.Name, options.MaxRestartDelay) = (
-                            name,
-                            TimeSpan.FromMilliseconds(milliseconds)
-                        )
-                )
+        Assert.Throws<ArgumentException>(option, () =>
+            Add(new ServiceCollection().AddSwim(), options =>
+                (options.Name, options.MaxRestartDelay) = (name, TimeSpan.FromMilliseconds(milliseconds))
+            )
         );
 
     [Fact]
@@ -112,9 +104,8 @@ public sealed class KeyedWorkerTests
         );
 
     private Task UntilAsync(Func<bool> holds) =>
-        Deadline.UntilAsync(
-            holds,
-            () => $"{_tenants.Running.Count} workers run. {string.Join(' ', _tenants.Faults)}"
+        Deadline.UntilAsync(holds, () =>
+            $"{_tenants.Running.Count} workers run. {string.Join(' ', _tenants.Faults)}"
         );
 
     private Task<TestHost> StartAsync(TestHost? seed = null) => Create(seed).StartedAsync();

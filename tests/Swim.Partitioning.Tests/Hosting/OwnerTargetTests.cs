@@ -11,14 +11,11 @@ public sealed class OwnerTargetTests
         await using var host = TestHost.Create(swim =>
             swim.ConfigureMessaging(options => options.CallTimeout = Deadline.Longest)
                 .AddOwnership()
-                .AddMessageHandler(
-                    "who",
-                    (_, message, _) =>
-                    {
-                        message.Reply(message.Payload);
-                        return default;
-                    }
-                )
+                .AddMessageHandler("who", (_, message, _) =>
+                {
+                    message.Reply(message.Payload);
+                    return default;
+                })
         );
         var ownership = host.Services.GetRequiredService<IOwnership>();
         var call = host

@@ -66,9 +66,8 @@ public sealed class SharedClusterTests
 
         await gateway
             .Ownership()
-            .UntilAsync(
-                "the store owns the keys",
-                map => map.Members.SequenceEqual([store.Cluster.Identity])
+            .UntilAsync("the store owns the keys", map =>
+                map.Members.SequenceEqual([store.Cluster.Identity])
             );
     }
 

@@ -10,22 +10,18 @@ public sealed class ForeignClusterTests
     {
         var fake = DispatchProxy.Create<ISwimCluster, Fake>();
 
-        var refusal = Assert.Throws<ArgumentException>(
-            "cluster",
-            () =>
-            {
-                _ = ClusterJob.RunAsync(fake, _ => Task.CompletedTask, cancellationToken: Deadline.Token);
-            }
-        );
+        var refusal = Assert.Throws<ArgumentException>("cluster", () =>
+        {
+            _ = ClusterJob.RunAsync(fake, _ => Task.CompletedTask, cancellationToken: Deadline.Token);
+        });
 
         Assert.Contains("SwimTestCluster", refusal.Message);
     }
 
     [Fact]
     public void An_ownership_refuses_a_cluster_that_the_application_implements() =>
-        Assert.Throws<ArgumentException>(
-            "cluster",
-            () => ClusterOwnership.Start(DispatchProxy.Create<ISwimCluster, Fake>())
+        Assert.Throws<ArgumentException>("cluster", () =>
+            ClusterOwnership.Start(DispatchProxy.Create<ISwimCluster, Fake>())
         );
 
     public class Fake : DispatchProxy

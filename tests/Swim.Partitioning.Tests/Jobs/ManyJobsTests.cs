@@ -48,20 +48,16 @@ public sealed class ManyJobsTests
     public async Task Many_troubles_are_counted_and_a_whole_name_is_found_before_them()
     {
         await using var service = await JobService.StartAsync(_ => { });
-        var jobs = Array.ConvertAll(
-            Tenants(2_000, _ => false),
-            job =>
-                job with
-                {
-                    Waits = job.Name == "tenant-1" ? null : $"The job {job.Name} waits: no majority.",
-                }
+        var jobs = Array.ConvertAll(Tenants(2_000, _ => false), job =>
+            job with
+            {
+                Waits = job.Name == "tenant-1" ? null : $"The job {job.Name} waits: no majority.",
+            }
         );
         service.Cluster.GetPages().Add(new JobsPage(service.Cluster, () => jobs));
 
-        var page = await ReadAsync(
-            service,
-            new("tenant-1", IsBrief: true),
-            one => RowsOf(one, "jobs").Count > 0
+        var page = await ReadAsync(service, new("tenant-1", IsBrief: true), one =>
+            RowsOf(one, "jobs").Count > 0
         );
 
         var troubles = page["troubles"]!.AsArray().Select(trouble => $"{trouble!["text"]}").ToList();
@@ -131,13 +127,11 @@ public sealed class ManyJobsTests
     public void A_packed_report_fits_and_keeps_the_holder_and_the_first_hints()
     {
         var random = new Random(1);
-        var jobs = Array.ConvertAll(
-            Tenants(50_000, _ => random.Next(2) == 0),
-            job =>
-                job with
-                {
-                    Overdue = random.Next(2) == 0 ? $"The job {job.Name} is overdue: {job.Name}." : null,
-                }
+        var jobs = Array.ConvertAll(Tenants(50_000, _ => random.Next(2) == 0), job =>
+            job with
+            {
+                Overdue = random.Next(2) == 0 ? $"The job {job.Name} is overdue: {job.Name}." : null,
+            }
         );
 
         var report = ReportOf(Web, jobs);
@@ -185,10 +179,12 @@ public sealed class ManyJobsTests
     {
         await using var service = await JobService.StartAsync(_ => { });
         var check = new JobsHealthCheck(service.Cluster.GetContext(), TimeProvider.System);
-        var jobs = Array.ConvertAll(
-            Tenants(10_000, _ => true),
-            job => new CheckedJob(job.Name, job.Name, null, TimeZoneInfo.Utc)
-        );
+        var jobs = Array.ConvertAll(Tenants(10_000, _ => true), job => new CheckedJob(
+            job.Name,
+            job.Name,
+            null,
+            TimeZoneInfo.Utc
+        ));
         await Task.WhenAll(jobs[..30].Select(job => RecordAsync(service, job.Name, "IOException: Full.")));
 
         var health = check.Check(jobs, [], HealthStatus.Degraded);

@@ -26,9 +26,8 @@ public sealed class MetricsTests
             meters.Of("swim.job.run.duration").Select(one => one.Value)
         );
         Assert.Single(otherMeters.All);
-        Assert.All(
-            meters.All.Concat(otherMeters.All),
-            one => Assert.Equal("Report", one.Tags["swim.job.name"])
+        Assert.All(meters.All.Concat(otherMeters.All), one =>
+            Assert.Equal("Report", one.Tags["swim.job.name"])
         );
         meters.AssertAsDocumented("docs/telemetry.md");
 

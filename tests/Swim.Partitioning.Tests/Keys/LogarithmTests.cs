@@ -27,9 +27,8 @@ public sealed class LogarithmTests
             .Concat(Enumerable.Range(0, 100_000).Select(_ => (ulong)random.NextInt64() << 1));
 
         var cost = Logarithm.DoublingsLeft;
-        Assert.DoesNotContain(
-            numbers,
-            at => cost(at - 1) < cost(at) || cost(at) < cost(at + 1) || cost(at + 1) == 0
+        Assert.DoesNotContain(numbers, at =>
+            cost(at - 1) < cost(at) || cost(at) < cost(at + 1) || cost(at + 1) == 0
         );
     }
 }

@@ -30,13 +30,9 @@ public sealed class OwnersTests
     public void Owners_are_spread_over_zones_as_evenly_as_the_members_allow(OwnershipStrategy strategy)
     {
         // Zone a has one member, and b and c share the others.
-        var members = TestMembers.Create(
-            21,
-            zone: number =>
-                number == 7 ? "a"
-                : number % 2 == 0 ? "b"
-                : "c"
-        );
+        var members = TestMembers.Create(21, zone: number => number == 7 ? "a"
+            : number % 2 == 0 ? "b"
+            : "c");
         var zones = members.ToDictionary(member => member.Identity, member => member.Zone);
         var map = members.Map(new OwnershipOptions { Strategy = strategy });
 

@@ -17,40 +17,32 @@ public sealed class VectorTests
     {
         var keys = All("keys");
         Assert.Equal(8, keys.Count);
-        Assert.All(
-            keys,
-            vector =>
-            {
-                Assert.Equal(Hex(vector, "hash"), KeyOf(vector).Value);
-                Assert.Equal(vector.GetProperty("slot").GetInt32(), Slots.Of(KeyOf(vector).Value));
-            }
-        );
+        Assert.All(keys, vector =>
+        {
+            Assert.Equal(Hex(vector, "hash"), KeyOf(vector).Value);
+            Assert.Equal(vector.GetProperty("slot").GetInt32(), Slots.Of(KeyOf(vector).Value));
+        });
     }
 
     [Fact]
-    public void Members_draw_the_numbers_of_the_vectors() =>
-        Assert.All(
-            All("members"),
-            vector =>
-            {
-                var member = Member(vector, 1, "");
-                Assert.Equal(Text(vector, "id"), Convert.ToHexStringLower(member.Id));
-                var seed = PlacedMember.Create(member.Id, 1, "").Seed;
-                Assert.Equal(Hex(vector, "seed"), seed);
-                Assert.Equal(
-                    vector.GetProperty("draws").EnumerateArray().Select(draw => draw.GetString()),
-                    new[] { 0, 1, Slots.Count - 1 }.Select(number =>
-                        Draws.At(seed, Draws.OffsetOf(number)).ToString("x16", CultureInfo.InvariantCulture)
-                    )
-                );
-            }
-        );
+    public void Members_draw_the_numbers_of_the_vectors() => Assert.All(All("members"), vector =>
+        {
+            var member = Member(vector, 1, "");
+            Assert.Equal(Text(vector, "id"), Convert.ToHexStringLower(member.Id));
+            var seed = PlacedMember.Create(member.Id, 1, "").Seed;
+            Assert.Equal(Hex(vector, "seed"), seed);
+            Assert.Equal(
+                vector.GetProperty("draws").EnumerateArray().Select(draw => draw.GetString()),
+                new[] { 0, 1, Slots.Count - 1 }.Select(number =>
+                    Draws.At(seed, Draws.OffsetOf(number)).ToString("x16", CultureInfo.InvariantCulture)
+                )
+            );
+        });
 
     [Fact]
     public void Draws_have_the_costs_of_the_vectors() =>
-        Assert.All(
-            All("costs"),
-            vector => Assert.Equal(Hex(vector, "cost"), Logarithm.DoublingsLeft(Hex(vector, "draw")))
+        Assert.All(All("costs"), vector =>
+            Assert.Equal(Hex(vector, "cost"), Logarithm.DoublingsLeft(Hex(vector, "draw")))
         );
 
     [Theory]

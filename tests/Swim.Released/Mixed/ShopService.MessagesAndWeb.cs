@@ -33,21 +33,14 @@ internal sealed partial class ShopService
         swim.Services.AddSignalR().AddSwim();
         swim.Services.AddDataProtection().PersistKeysToSwim();
         swim.Services.AddAuthentication().AddCookie();
-        Answer(
-            "new-key",
-            _ =>
-                Get<IKeyManager>()
-                    .CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90))
-                    .KeyId
+        Answer("new-key", _ =>
+            Get<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90)).KeyId
         );
-        Do(
-            "revoke",
-            words =>
-            {
-                Get<IKeyManager>().RevokeKey(Guid.Parse(words[0]));
-                return ValueTask.CompletedTask;
-            }
-        );
+        Do("revoke", words =>
+        {
+            Get<IKeyManager>().RevokeKey(Guid.Parse(words[0]));
+            return ValueTask.CompletedTask;
+        });
     }
 
     private void MapWeb(WebApplication app)
@@ -122,9 +115,8 @@ internal sealed partial class ShopService
         });
 
         Answer("fail-export", _ => Interlocked.Exchange(ref _exportFailures, 1));
-        Answer(
-            "exporter",
-            _ => ClusterJob.RecentRunsOf(Cluster, nameof(Export)).MaxBy(run => run.StartedAt)?.MemberName
+        Answer("exporter", _ =>
+            ClusterJob.RecentRunsOf(Cluster, nameof(Export)).MaxBy(run => run.StartedAt)?.MemberName
         );
         _commands["export"] = async _ =>
         {

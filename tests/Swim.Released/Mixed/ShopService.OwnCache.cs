@@ -9,9 +9,8 @@ internal sealed partial class ShopService
     private void AddOwnCache(ISwimBuilder swim)
     {
         swim.AddClusterInvalidation<Catalog>();
-        Do(
-            "invalidate",
-            async words => await Get<ISwimInvalidationPublisher<Catalog>>().PublishAsync(words[0])
+        Do("invalidate", async words =>
+            await Get<ISwimInvalidationPublisher<Catalog>>().PublishAsync(words[0])
         );
     }
 

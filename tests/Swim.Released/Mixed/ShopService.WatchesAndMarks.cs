@@ -35,9 +35,8 @@ internal sealed partial class ShopService
     }
 
     private void MapMarks(WebApplication app) =>
-        app.MapGet(
-                "/carts/{id}/entrance",
-                (HttpContext context) => Describe(context.Features.Get<Entrance>())
+        app.MapGet("/carts/{id}/entrance", (HttpContext context) =>
+                Describe(context.Features.Get<Entrance>())
             )
             .ForwardToOwner("id");
 

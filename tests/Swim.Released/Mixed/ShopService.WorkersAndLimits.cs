@@ -14,14 +14,8 @@ internal sealed partial class ShopService
     private PartitionedRateLimiter<string> Orders =>
         field ??= PartitionedRateLimiter.Create<string, string>(key =>
             _app.Services.GetSwimRateLimit("orders")
-                .GetFixedWindowLimiter(
-                    key,
-                    _ =>
-                        new()
-                        {
-                            PermitLimit = settings.GetValue<int>("Permits"),
-                            Window = TimeSpan.FromHours(1),
-                        }
+                .GetFixedWindowLimiter(key, _ =>
+                    new() { PermitLimit = settings.GetValue<int>("Permits"), Window = TimeSpan.FromHours(1) }
                 )
         );
 

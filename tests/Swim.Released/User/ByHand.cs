@@ -18,11 +18,8 @@ internal static class ByHand
         foreach (var format in Enum.GetValues<FocaFormat>())
         {
             var protocol = FocaProtocol.ForNodes(format);
-            Meet(
-                $"foca, {format}",
-                Node(1),
-                Node(2),
-                (self, config) => new(self, protocol.Adapt(config), protocol, 3)
+            Meet($"foca, {format}", Node(1), Node(2), (self, config) =>
+                new(self, protocol.Adapt(config), protocol, 3)
             );
         }
 

@@ -42,13 +42,11 @@ internal static class OptionTour
 
     private static void UseIdentityCodec()
     {
-        var whole = new SwimIdentityCodec<NodeIdentity>(
-            Write,
-            reader => new(IPEndPoint.Parse(reader.ReadString()), reader.ReadUInt64())
+        var whole = new SwimIdentityCodec<NodeIdentity>(Write, reader =>
+            new(IPEndPoint.Parse(reader.ReadString()), reader.ReadUInt64())
         );
-        var lossy = new SwimIdentityCodec<NodeIdentity>(
-            Write,
-            reader => new(IPEndPoint.Parse(reader.ReadString()), reader.ReadUInt64() / 2)
+        var lossy = new SwimIdentityCodec<NodeIdentity>(Write, reader =>
+            new(IPEndPoint.Parse(reader.ReadString()), reader.ReadUInt64() / 2)
         );
         NodeIdentity[] identities =
         [

@@ -51,15 +51,12 @@ internal static class WatchTour
     private static void MissItemWithoutStream()
     {
         NodeIdentity[] identities = [new(new(IPAddress.Loopback, 1), 1), new(new(IPAddress.Loopback, 2), 1)];
-        var members = Array.ConvertAll(
-            identities,
-            identity => new SwimInstance<NodeIdentity>(
-                identity,
-                SwimConfig.Lan(),
-                NodeIdentityCodec.Instance,
-                1
-            )
-        );
+        var members = Array.ConvertAll(identities, identity => new SwimInstance<NodeIdentity>(
+            identity,
+            SwimConfig.Lan(),
+            NodeIdentityCodec.Instance,
+            1
+        ));
         AccumulatingRuntime<NodeIdentity>[] runtimes = [new(), new()];
         members[0].SetState("long", new byte[5000], runtimes[0]);
         members[1].Announce(identities[0], runtimes[1]);

@@ -80,33 +80,24 @@ internal static class WorkerTour
     private static async Task LimitWorkAsync(WorkerSite first, WorkerSite second, CancellationToken stop)
     {
         var hour = TimeSpan.FromHours(1);
-        await TakeTwiceAsync(
-            "sliding",
-            limit =>
-                limit.CreateSlidingWindowLimiter(
-                    new()
-                    {
-                        PermitLimit = 1,
-                        Window = hour,
-                        SegmentsPerWindow = 4,
-                    }
-                )
-        );
-        await TakeTwiceAsync(
-            "bucket",
-            limit =>
-                limit.CreateTokenBucketLimiter(
-                    new()
-                    {
-                        TokenLimit = 1,
-                        TokensPerPeriod = 1,
-                        ReplenishmentPeriod = hour,
-                    }
-                )
-        );
-        await TakeTwiceAsync(
-            "concurrent",
-            limit => limit.CreateConcurrencyLimiter(new() { PermitLimit = 1 })
+        await TakeTwiceAsync("sliding", limit => limit.CreateSlidingWindowLimiter(
+                new()
+                {
+                    PermitLimit = 1,
+                    Window = hour,
+                    SegmentsPerWindow = 4,
+                }
+            ));
+        await TakeTwiceAsync("bucket", limit => limit.CreateTokenBucketLimiter(
+                new()
+                {
+                    TokenLimit = 1,
+                    TokensPerPeriod = 1,
+                    ReplenishmentPeriod = hour,
+                }
+            ));
+        await TakeTwiceAsync("concurrent", limit =>
+            limit.CreateConcurrencyLimiter(new() { PermitLimit = 1 })
         );
 
         async Task TakeTwiceAsync(string name, Func<SwimRateLimit, RateLimiter> create)

@@ -29,9 +29,8 @@ internal static class CrashesCommand
         new("lost machine", ClosedPort: false, LoseMachineAsync),
         Harmless("pauses", one => one.PauseAsync()),
         Harmless("starved pool", one => Lasting(one[Last].TypeAsync("starve"), TimeSpan.FromSeconds(12))),
-        Harmless(
-            "rejecting link",
-            one => Lasting(one.Network.RejectLinkAsync(0, Last), TimeSpan.FromSeconds(15))
+        Harmless("rejecting link", one =>
+            Lasting(one.Network.RejectLinkAsync(0, Last), TimeSpan.FromSeconds(15))
         ),
         Harmless("only TCP, pauses", one => PauseAfterAsync(one, one.Network.RejectUdpAsync(Last))),
         Harmless("rejected checks, pauses", one => PauseAfterAsync(one, one.Network.RejectChecksAsync(Last))),
@@ -95,15 +94,11 @@ internal static class CrashesCommand
     }
 
     private static Trial Harmless(string name, Func<CrashCluster, Task> run) =>
-        new(
-            name,
-            ClosedPort: false,
-            async cluster =>
-            {
-                await run(cluster);
-                return null;
-            }
-        );
+        new(name, ClosedPort: false, async cluster =>
+        {
+            await run(cluster);
+            return null;
+        });
 
     private static async Task Lasting(Task begun, TimeSpan time)
     {

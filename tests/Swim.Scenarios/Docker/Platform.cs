@@ -24,30 +24,20 @@ internal sealed record Platform(string Label, Func<Task> StartAsync, DockerStep[
         "com.docker.compose.service=web",
         () => UpAsync(FirstRuntime, "--build", "--wait"),
         [
-            new(
-                "scale-out",
-                IsOrderly: true,
-                5,
-                _ => UpAsync(FirstRuntime, "--no-recreate", "--scale=web=5")
+            new("scale-out", IsOrderly: true, 5, _ =>
+                UpAsync(FirstRuntime, "--no-recreate", "--scale=web=5")
             ),
             new("scale-in", IsOrderly: true, 3, _ => UpAsync(FirstRuntime, "--no-recreate")),
             new("kill", IsOrderly: false, 3, runner => runner.KillAsync()),
-            new(
-                "disconnect",
-                IsOrderly: false,
-                3,
-                runner =>
-                    runner.InterruptAsync(
-                        ["network", "disconnect", ShopNetwork],
-                        ["network", "connect", "--alias=web", ShopNetwork]
-                    )
+            new("disconnect", IsOrderly: false, 3, runner =>
+                runner.InterruptAsync(
+                    ["network", "disconnect", ShopNetwork],
+                    ["network", "connect", "--alias=web", ShopNetwork]
+                )
             ),
             new("pause", IsOrderly: false, 3, runner => runner.InterruptAsync(["pause"], ["unpause"])),
-            new(
-                "new-version",
-                IsOrderly: false,
-                3,
-                runner => runner.ReplaceAllAsync(() => UpAsync(SecondRuntime, "--build", "--wait"))
+            new("new-version", IsOrderly: false, 3, runner =>
+                runner.ReplaceAllAsync(() => UpAsync(SecondRuntime, "--build", "--wait"))
             ),
         ]
     );
@@ -60,18 +50,12 @@ internal sealed record Platform(string Label, Func<Task> StartAsync, DockerStep[
             await DeployStackAsync(FirstRuntime, "localhost/shop:1");
         },
         [
-            new(
-                "update",
-                IsOrderly: true,
-                3,
-                runner => runner.ReplaceAllAsync(() => DeployStackAsync(SecondRuntime, "localhost/shop:2"))
+            new("update", IsOrderly: true, 3, runner =>
+                runner.ReplaceAllAsync(() => DeployStackAsync(SecondRuntime, "localhost/shop:2"))
             ),
             new("new-key", IsOrderly: true, 3, ChangeKeyAsync),
-            new(
-                "scale-out",
-                IsOrderly: true,
-                5,
-                _ => DockerAsync("service", "scale", "--detach", "shop_web=5")
+            new("scale-out", IsOrderly: true, 5, _ =>
+                DockerAsync("service", "scale", "--detach", "shop_web=5")
             ),
             new("kill", IsOrderly: false, 5, runner => runner.KillAsync()),
         ]

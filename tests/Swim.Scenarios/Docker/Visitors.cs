@@ -112,10 +112,8 @@ internal static class Visitors
 
     private static HubConnection CreateChat(Customer customer) =>
         new HubConnectionBuilder()
-            .WithUrl(
-                new Uri(Shop, "/chat"),
-                HttpTransportType.WebSockets,
-                options => options.Headers["Cookie"] = customer.Cookies
+            .WithUrl(new Uri(Shop, "/chat"), HttpTransportType.WebSockets, options =>
+                options.Headers["Cookie"] = customer.Cookies
             )
             .Build();
 

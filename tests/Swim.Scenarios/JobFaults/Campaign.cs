@@ -42,9 +42,8 @@ internal sealed class Campaign(Options options)
         await Task.WhenAll(
             from queue in queues
             from lane in Enumerable.Range(0, lanes)
-            select budget.RunAsync(
-                queue.Key.Size,
-                () => RunLaneAsync(queue.Key, queue.Value, starts, logs.FullName)
+            select budget.RunAsync(queue.Key.Size, () =>
+                RunLaneAsync(queue.Key, queue.Value, starts, logs.FullName)
             )
         );
 

@@ -113,8 +113,7 @@ internal sealed class Checker(History history, double since, double until)
         && !(Next(EntryKind.Killed, success)?.Time < success.Time + SecondsToTellSuccess);
 
     private Entry? Next(EntryKind what, Entry after) =>
-        Array.Find(
-            _entries,
-            entry => entry.What == what && entry.Member == after.Member && entry.Time >= after.Time
+        Array.Find(_entries, entry =>
+            entry.What == what && entry.Member == after.Member && entry.Time >= after.Time
         );
 }

@@ -94,12 +94,9 @@ internal sealed class Cluster(string name, Setup setup, string logs) : ProcessCl
     {
         var since = Entry.Now;
 
-        return WaitAsync(
-            "both jobs run",
-            seconds,
-            () =>
-                History.RunsOf(JobMember.Endless).Any(run => run.IsUnderWay)
-                && History.RunsOf(JobMember.Scheduled).Any(run => run.Begin.Time > since)
+        return WaitAsync("both jobs run", seconds, () =>
+            History.RunsOf(JobMember.Endless).Any(run => run.IsUnderWay)
+            && History.RunsOf(JobMember.Scheduled).Any(run => run.Begin.Time > since)
         );
     }
 
@@ -115,10 +112,8 @@ internal sealed class Cluster(string name, Setup setup, string logs) : ProcessCl
         }
 
         await WaitAsync("all members see each other", 120, SeeEachOther);
-        await WaitAsync(
-            "at most one member runs the endless job",
-            30,
-            () => History.RunsOf(JobMember.Endless).Count(run => run.IsUnderWay) <= 1
+        await WaitAsync("at most one member runs the endless job", 30, () =>
+            History.RunsOf(JobMember.Endless).Count(run => run.IsUnderWay) <= 1
         );
 
         // Three scheduled runs span the renewals by which a holder makes voters of the new members.

@@ -27,11 +27,8 @@ internal sealed record Fault(
             IsFatalTo: setup => setup.IsStrict && (setup.Size > 2 || !setup.HasWitness)
         ),
         new("holder-in-minority", 90, "a partition", scene => scene.HolderInMinorityAsync()),
-        new(
-            "rolling-restart",
-            null,
-            "each member stops and starts in turn",
-            scene => scene.RollingRestartAsync()
+        new("rolling-restart", null, "each member stops and starts in turn", scene =>
+            scene.RollingRestartAsync()
         ),
         new(
             "restart-in-minority",
@@ -40,26 +37,17 @@ internal sealed record Fault(
             scene => scene.RestartInMinorityAsync(),
             IsFatalTo: setup => setup.DependsOnHolder
         ),
-        new(
-            "newcomer-in-minority",
-            50,
-            "the holder is cut off, and a member joins it",
-            scene => scene.NewcomerAsync()
+        new("newcomer-in-minority", 50, "the holder is cut off, and a member joins it", scene =>
+            scene.NewcomerAsync()
         ),
-        new(
-            "start-without-tcp",
-            45,
-            "all members restart, and only UDP passes",
-            scene => scene.StartWithoutTcpAsync()
+        new("start-without-tcp", 45, "all members restart, and only UDP passes", scene =>
+            scene.StartWithoutTcpAsync()
         ),
         new("cannot-hear", 45, "no packet reaches the holder", scene => scene.CannotHearAsync()),
         new("cannot-send", 35, "no packet leaves the holder", scene => scene.CannotSendAsync()),
         new("bridge", 35, "only one member reaches both halves", scene => scene.BridgeAsync(), MinSize: 3),
-        new(
-            "holder-in-majority",
-            30,
-            "a partition, into halves if the size is even",
-            scene => scene.HolderInMajorityAsync()
+        new("holder-in-majority", 30, "a partition, into halves if the size is even", scene =>
+            scene.HolderInMajorityAsync()
         ),
         new("blackout", 30, "no member reaches another", scene => scene.BlackoutAsync()),
         new("pause", 30, "the holder gets SIGSTOP", scene => scene.PauseAsync()),

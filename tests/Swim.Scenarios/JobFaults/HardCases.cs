@@ -14,11 +14,8 @@ internal sealed class HardCases(Scene scene)
     /// <summary>The faults. The fault after which a cluster may have to be replaced comes last.</summary>
     public static Fault[] Faults { get; } =
     [
-        new(
-            "long-partition",
-            180,
-            "the holder is in the minority, or in a half of two",
-            scene => new HardCases(scene).LongPartitionAsync()
+        new("long-partition", 180, "the holder is in the minority, or in a half of two", scene =>
+            new HardCases(scene).LongPartitionAsync()
         ),
         new(
             "loss-then-deployment",
@@ -27,17 +24,11 @@ internal sealed class HardCases(Scene scene)
             scene => new HardCases(scene).LossThenDeploymentAsync(),
             MinSize: 3
         ),
-        new(
-            "reused-address",
-            40,
-            "the holder is unplugged, and another machine gets its address",
-            scene => new HardCases(scene).ReuseAddressAsync()
+        new("reused-address", 40, "the holder is unplugged, and another machine gets its address", scene =>
+            new HardCases(scene).ReuseAddressAsync()
         ),
-        new(
-            "reject-all",
-            40,
-            "a firewall rejects TCP and UDP around the holder",
-            scene => new HardCases(scene).RejectAllAsync()
+        new("reject-all", 40, "a firewall rejects TCP and UDP around the holder", scene =>
+            new HardCases(scene).RejectAllAsync()
         ),
         new(
             "hidden-crash",
@@ -86,10 +77,8 @@ internal sealed class HardCases(Scene scene)
         await Network.ReuseAddressAsync(scene.Holder, Cluster.SpareMachine);
 
         await scene.HoldAsync(
-            Cluster.WaitAsync(
-                "the others send to the new owner of the address",
-                15,
-                () => scene.Others.All(other => Network.Resolves(other, scene.Holder, Cluster.SpareMachine))
+            Cluster.WaitAsync("the others send to the new owner of the address", 15, () =>
+                scene.Others.All(other => Network.Resolves(other, scene.Holder, Cluster.SpareMachine))
             )
         );
         return SeemsEnded;

@@ -159,10 +159,8 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
         {
             await cluster.StopAsync(machine);
             cluster.Start(machine);
-            await Cluster.WaitAsync(
-                "a restarted member joins",
-                90,
-                () => cluster[machine].Sees >= machines.Length && cluster[machine].KnowsHolder
+            await Cluster.WaitAsync("a restarted member joins", 90, () =>
+                cluster[machine].Sees >= machines.Length && cluster[machine].KnowsHolder
             );
         }
     }

@@ -7,10 +7,8 @@ internal sealed record Step(string Name, bool IsOrderly, Func<StepRunner, Task> 
     public static readonly Step[] All =
     [
         new("quiet", IsOrderly: true, _ => Task.Delay(TimeSpan.FromSeconds(10))),
-        new(
-            "update",
-            IsOrderly: true,
-            runner => runner.RollAsync("set", "image", "deployment/web", "web=registry.example.org/web:2")
+        new("update", IsOrderly: true, runner =>
+            runner.RollAsync("set", "image", "deployment/web", "web=registry.example.org/web:2")
         ),
         new("undo", IsOrderly: true, runner => runner.RollAsync("rollout", "undo", "deployment/web")),
         new("wrong-name", IsOrderly: true, runner => runner.DeployWithoutJoiningAsync("misspelled:7946")),

@@ -16,10 +16,8 @@ internal sealed record Fault(string Name, string Description, Func<Cluster, Task
             Sizes = [3],
         },
         new("crash", "all instances but one crash, including the holder", CrashAsync),
-        new(
-            "partition",
-            "the holder is cut off from the other instances for three minutes",
-            cluster => CutOffAsync(cluster, cluster.Others, PartitionSeconds)
+        new("partition", "the holder is cut off from the other instances for three minutes", cluster =>
+            CutOffAsync(cluster, cluster.Others, PartitionSeconds)
         ),
         new(
             "isolation",
@@ -27,21 +25,15 @@ internal sealed record Fault(string Name, string Description, Func<Cluster, Task
             cluster => CutOffAsync(cluster, [.. cluster.Others, cluster.DatabaseMachine], PartitionSeconds)
         ),
         new("newcomers", "new instances replace the others behind a partition", ReplaceBehindPartitionAsync),
-        new(
-            "db-cut",
-            "the holder is cut off from the database for 90 s",
-            cluster => CutOffAsync(cluster, [cluster.DatabaseMachine], 90)
+        new("db-cut", "the holder is cut off from the database for 90 s", cluster =>
+            CutOffAsync(cluster, [cluster.DatabaseMachine], 90)
         ),
         new("db-restart", "the database crashes, and starts again after a minute", RestartDatabaseAsync),
-        new(
-            "behind",
-            "all instances restart with clocks a day behind",
-            cluster => RestartAsync(cluster, "-1d")
+        new("behind", "all instances restart with clocks a day behind", cluster =>
+            RestartAsync(cluster, "-1d")
         ),
-        new(
-            "ahead",
-            "all instances restart with clocks a day ahead",
-            cluster => RestartAsync(cluster, "+1d")
+        new("ahead", "all instances restart with clocks a day ahead", cluster =>
+            RestartAsync(cluster, "+1d")
         ),
         new("pause", "the holder's process is paused for a minute", PauseAsync) { MayOverlap = true },
         new("session", "the holder's sessions end unnoticed, beside a second cluster", EndSessionsAsync)

@@ -47,10 +47,8 @@ internal sealed class Comparison(Outage outage, Network network, Func<Backend, s
             // A new server has no lock of an earlier holder.
             using var redis = await RedisServer.StartAsync();
             await using var redisRelay = Expose(redis.Port);
-            await using var comparison = new Comparison(
-                outage,
-                network,
-                backend => backend == Backend.Redis ? $"{ServerAddress}:{redis.Port}" : $"{database}"
+            await using var comparison = new Comparison(outage, network, backend =>
+                backend == Backend.Redis ? $"{ServerAddress}:{redis.Port}" : $"{database}"
             );
             await comparison.StartAsync();
             await comparison.MeasureAsync(report);

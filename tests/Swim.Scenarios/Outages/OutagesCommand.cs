@@ -27,8 +27,7 @@ internal static class OutagesCommand
         }
 
         var report = new Report(arguments.Contains("--json"));
-        var measure =
-            Parse([.. arguments.Where(word => word != "--json")], report)
+        var measure = Parse([.. arguments.Where(word => word != "--json")], report)
             ?? throw new CannotRunException(Usage);
 
         return await Sandbox.RunAsync(

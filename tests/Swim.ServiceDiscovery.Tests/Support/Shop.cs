@@ -92,10 +92,8 @@ internal sealed class Shop : IAsyncDisposable
     private Load CallByName(string client)
     {
         var clients = _caller!.Services.GetRequiredService<IHttpClientFactory>();
-        return new Load(
-            client.Length == 0 ? "by name" : $"by name, {client}",
-            Callers,
-            stop => clients.CreateClient(client).GetStringAsync("http://catalog/", stop)
+        return new Load(client.Length == 0 ? "by name" : $"by name, {client}", Callers, stop =>
+            clients.CreateClient(client).GetStringAsync("http://catalog/", stop)
         );
     }
 

@@ -66,9 +66,8 @@ public sealed class FormerKeysTests : IDisposable
         );
 
         Assert.Equal("ann", await one.UserOfAsync(login));
-        Assert.DoesNotContain(
-            Directory.GetFiles(_folder["keys"]),
-            file => File.ReadAllText(file).Contains("masterKey")
+        Assert.DoesNotContain(Directory.GetFiles(_folder["keys"]), file =>
+            File.ReadAllText(file).Contains("masterKey")
         );
     }
 
@@ -98,9 +97,8 @@ public sealed class FormerKeysTests : IDisposable
         // The manual names this call for the keys that were imported by mistake.
         await using var last = await LoginSite.StartAsync(production);
         var own = await last.LogInAsync("bob");
-        var imported = Assert.Single(
-            last.Keys.GetAllKeys(),
-            key => key.ActivationDate == DateTimeOffset.UnixEpoch
+        var imported = Assert.Single(last.Keys.GetAllKeys(), key =>
+            key.ActivationDate == DateTimeOffset.UnixEpoch
         );
         last.Keys.RevokeKey(imported.KeyId);
         Assert.Equal(("anonymous", "bob"), (await last.UserOfAsync(login), await last.UserOfAsync(own)));

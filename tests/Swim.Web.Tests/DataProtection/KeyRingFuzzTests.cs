@@ -33,74 +33,61 @@ public sealed class KeyRingFuzzTests
 
     [Fact]
     public void Any_text_is_refused_or_is_an_entry_that_keeps_its_name_on_the_wire_and_on_disk() =>
-        RandomRuns.Play(
-            1,
-            10,
-            seed =>
+        RandomRuns.Play(1, 10, seed =>
+        {
+            var random = new Random(seed);
+            using var folder = new Folder();
+            var replica = new KeyRingReplica();
+
+            for (var i = 0; i < 100; i++)
             {
-                var random = new Random(seed);
-                using var folder = new Folder();
-                var replica = new KeyRingReplica();
-
-                for (var i = 0; i < 100; i++)
-                {
-                    var text = DamagedEntry(random);
-                    var before = GC.GetAllocatedBytesForCurrentThread();
-                    var entry = KeyRingEntry.Parse(text);
-                    Assert.InRange(
-                        GC.GetAllocatedBytesForCurrentThread() - before,
-                        0,
-                        (1 << 20) + (200L * text.Length)
-                    );
-                    replica.Add(entry is null ? [] : [entry]);
-                }
-
-                var sent = KeyRingMessage.Read(replica.MessageFor([]).ToBytes())!.Entries;
-                Assert.All(sent, xml => Assert.True(replica.Covers(KeyRingEntry.Parse(xml)!), xml));
-
-                var directory = new KeyDirectory(new(folder[""]), NullLogger.Instance);
-                directory.Write(replica.Entries, []);
-                Assert.Equal(Texts(replica.Entries), Texts(directory.Read().Select(one => one.Entry)));
-                var bytes = folder.Files.Sum(name => new FileInfo(folder[name]).Length);
-                Assert.InRange(bytes, 0, 3L * replica.Entries.Sum(entry => entry.Xml.Length));
-
-                // ASP.NET Core's own repository can still read the directory.
-                var plain = new ServiceCollection()
-                    .AddDataProtection()
-                    .PersistKeysToFileSystem(new(folder[""]));
-                using var services = plain.Services.BuildServiceProvider();
-                Assert.Equal(replica.KeyCount, services.GetRequiredService<IKeyManager>().GetAllKeys().Count);
+                var text = DamagedEntry(random);
+                var before = GC.GetAllocatedBytesForCurrentThread();
+                var entry = KeyRingEntry.Parse(text);
+                Assert.InRange(
+                    GC.GetAllocatedBytesForCurrentThread() - before,
+                    0,
+                    (1 << 20) + (200L * text.Length)
+                );
+                replica.Add(entry is null ? [] : [entry]);
             }
-        );
+
+            var sent = KeyRingMessage.Read(replica.MessageFor([]).ToBytes())!.Entries;
+            Assert.All(sent, xml => Assert.True(replica.Covers(KeyRingEntry.Parse(xml)!), xml));
+
+            var directory = new KeyDirectory(new(folder[""]), NullLogger.Instance);
+            directory.Write(replica.Entries, []);
+            Assert.Equal(Texts(replica.Entries), Texts(directory.Read().Select(one => one.Entry)));
+            var bytes = folder.Files.Sum(name => new FileInfo(folder[name]).Length);
+            Assert.InRange(bytes, 0, 3L * replica.Entries.Sum(entry => entry.Xml.Length));
+
+            // ASP.NET Core's own repository can still read the directory.
+            var plain = new ServiceCollection().AddDataProtection().PersistKeysToFileSystem(new(folder[""]));
+            using var services = plain.Services.BuildServiceProvider();
+            Assert.Equal(replica.KeyCount, services.GetRequiredService<IKeyManager>().GetAllKeys().Count);
+        });
 
     [Fact]
     public Task After_any_calls_and_replies_logins_work_and_keys_are_shared_and_saved() =>
-        RandomRuns.PlayAsync(
-            1,
-            2,
-            async seed =>
-            {
-                using var folder = new Folder();
-                await using var one = await LoginSite.StartAsync(new() { Directory = folder["one"] });
-                await SendDamageAsync(one, new Random(seed));
+        RandomRuns.PlayAsync(1, 2, async seed =>
+        {
+            using var folder = new Folder();
+            await using var one = await LoginSite.StartAsync(new() { Directory = folder["one"] });
+            await SendDamageAsync(one, new Random(seed));
 
-                await using var two = await LoginSite.StartAsync(
-                    new() { Seed = one, Directory = folder["two"] }
-                );
-                var made = one.CreateKey();
+            await using var two = await LoginSite.StartAsync(new() { Seed = one, Directory = folder["two"] });
+            var made = one.CreateKey();
 
-                Assert.Equal("ann", await two.UserOfAsync(await one.LogInAsync("ann")));
-                Assert.Equal("bob", await one.UserOfAsync(await two.LogInAsync("bob")));
-                await Deadline.UntilAsync(
-                    () => File.Exists(folder[$"two/key-{made}.xml"]),
-                    () => "the new key is saved"
-                );
-                Assert.DoesNotContain(
-                    one.Problems.Concat(two.Problems),
-                    text => text.Contains("cannot be saved")
-                );
-            }
-        );
+            Assert.Equal("ann", await two.UserOfAsync(await one.LogInAsync("ann")));
+            Assert.Equal("bob", await one.UserOfAsync(await two.LogInAsync("bob")));
+            await Deadline.UntilAsync(
+                () => File.Exists(folder[$"two/key-{made}.xml"]),
+                () => "the new key is saved"
+            );
+            Assert.DoesNotContain(one.Problems.Concat(two.Problems), text =>
+                text.Contains("cannot be saved")
+            );
+        });
 
     private static IEnumerable<string> Texts(IEnumerable<KeyRingEntry> entries) =>
         entries.Select(entry => $"{entry.Name} {entry.Xml}").Order(StringComparer.Ordinal);
@@ -147,8 +134,8 @@ public sealed class KeyRingFuzzTests
         var bytes = Damage.Of(message.ToBytes(), random, changes: random.Next(3));
 
         // To revoke all keys up to a future date is a valid order, and stops all logins without Swim too.
-        var entries =
-            KeyRingMessage.Read(bytes)?.Entries.Select(KeyRingEntry.Parse).OfType<KeyRingEntry>() ?? [];
+        var entries = KeyRingMessage.Read(bytes)?.Entries.Select(KeyRingEntry.Parse).OfType<KeyRingEntry>()
+            ?? [];
         return KeyRingEntry.RevokedBefore(entries).Year > 2020 ? DamagedMessage(random) : bytes;
     }
 

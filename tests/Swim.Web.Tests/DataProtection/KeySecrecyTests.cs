@@ -148,9 +148,8 @@ public sealed class KeySecrecyTests
             // JSON escapes the plus signs of Base64, so the test looks for the longest part without one.
             var text = Encoding.UTF8.GetBytes(secret.Split('+').MaxBy(part => part.Length)!);
             var raw = Convert.FromBase64String(secret);
-            Assert.DoesNotContain(
-                seen.Concat(recordings),
-                bytes => bytes.AsSpan().IndexOf(text) >= 0 || bytes.AsSpan().IndexOf(raw) >= 0
+            Assert.DoesNotContain(seen.Concat(recordings), bytes =>
+                bytes.AsSpan().IndexOf(text) >= 0 || bytes.AsSpan().IndexOf(raw) >= 0
             );
         }
     }

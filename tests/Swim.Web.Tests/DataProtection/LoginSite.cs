@@ -156,22 +156,17 @@ internal sealed class LoginSite : TestWebHost
     private static void Map(WebApplication app, SiteSetup setup)
     {
         app.UseAuthentication();
-        app.MapGet(
-            "/login/{user}",
-            (string user, HttpContext context) =>
-                context.SignInAsync(
-                    new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Name, user)], "Cookies"))
-                )
+        app.MapGet("/login/{user}", (string user, HttpContext context) =>
+            context.SignInAsync(
+                new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Name, user)], "Cookies"))
+            )
         );
         app.MapGet("/me", (ClaimsPrincipal user) => user.Identity?.Name ?? "anonymous");
-        app.MapGet(
-            "/form",
-            (IAntiforgery forms, HttpContext context) => forms.GetAndStoreTokens(context).RequestToken
+        app.MapGet("/form", (IAntiforgery forms, HttpContext context) =>
+            forms.GetAndStoreTokens(context).RequestToken
         );
-        app.MapPost(
-            "/form",
-            async (IAntiforgery forms, HttpContext context) =>
-                await forms.IsRequestValidAsync(context) ? "accepted" : "refused"
+        app.MapPost("/form", async (IAntiforgery forms, HttpContext context) =>
+            await forms.IsRequestValidAsync(context) ? "accepted" : "refused"
         );
 
         if (setup.UsesSwim)

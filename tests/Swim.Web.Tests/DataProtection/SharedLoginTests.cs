@@ -219,9 +219,8 @@ public sealed class SharedLoginTests
         await using var two = await LoginSite.StartAsync(new() { Seed = one, Directory = folder[""] });
 
         // The instance would read its directory again only after a minute, so no other exchange can bring this key.
-        var foreign = DataProtectionProvider.Create(
-            new DirectoryInfo(folder["other"]),
-            builder => builder.SetApplicationName("Shop")
+        var foreign = DataProtectionProvider.Create(new DirectoryInfo(folder["other"]), builder =>
+            builder.SetApplicationName("Shop")
         );
         var secret = foreign.CreateProtector("test").Protect("late");
         var file = Directory.GetFiles(folder["other"]).Single();

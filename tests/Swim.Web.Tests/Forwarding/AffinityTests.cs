@@ -34,9 +34,8 @@ public sealed class AffinityTests : IAsyncLifetime
             _instances.Add(await _shards.StartAsync(forwards: false));
         }
 
-        await Acquaintance.WaitAsync(
-            _instances.Select(instance => instance.Cluster),
-            said => said.Tags.ContainsKey(Swim.Yarp.InstanceToken.Tag)
+        await Acquaintance.WaitAsync(_instances.Select(instance => instance.Cluster), said =>
+            said.Tags.ContainsKey(Swim.Yarp.InstanceToken.Tag)
         );
     }
 
@@ -195,16 +194,13 @@ public sealed class AffinityTests : IAsyncLifetime
     [Fact]
     public async Task R29_8_A_token_of_another_application_does_not_lead_there()
     {
-        await using var other = new Shard(
-            "other",
-            shard =>
-            {
-                shard.Builder.Environment.ApplicationName = "other";
-                shard.Builder.Services.AddSingleton<IHostEnvironment>(shard.Builder.Environment);
-                shard.Builder.Configuration["Swim:Keys"] = _instances[0].Builder.Configuration["Swim:Keys"];
-                shard.AddMember(_instances[0].Cluster).AddInstanceAffinity();
-            }
-        );
+        await using var other = new Shard("other", shard =>
+        {
+            shard.Builder.Environment.ApplicationName = "other";
+            shard.Builder.Services.AddSingleton<IHostEnvironment>(shard.Builder.Environment);
+            shard.Builder.Configuration["Swim:Keys"] = _instances[0].Builder.Configuration["Swim:Keys"];
+            shard.AddMember(_instances[0].Cluster).AddInstanceAffinity();
+        });
         other.App.MapGet("/name", () => "other");
         await other.StartAsync(Deadline.Token);
         var token = other.Cluster.GetMetadata(other.Cluster.Identity).Tags["swim:affinity"];
@@ -239,34 +235,27 @@ public sealed class AffinityTests : IAsyncLifetime
     private static void Map(WebApplication app, Shard shard)
     {
         app.UseSession();
-        app.MapHub<WhereHub>(
-            "/hub",
-            options =>
-            {
-                options.AllowStatefulReconnects = true;
-                EnableRefresh?.SetValue(options, true);
-            }
-        );
+        app.MapHub<WhereHub>("/hub", options =>
+        {
+            options.AllowStatefulReconnects = true;
+            EnableRefresh?.SetValue(options, true);
+        });
 
         if (EnableRefresh is null)
         {
-            app.MapPost(
-                "/hub/refresh",
-                (HttpRequest request) => $"{shard.Name} {request.Headers["X-SignalR-Connection-Token"]}"
+            app.MapPost("/hub/refresh", (HttpRequest request) =>
+                $"{shard.Name} {request.Headers["X-SignalR-Connection-Token"]}"
             );
         }
 
         app.MapBlazorHub();
         app.MapGet("/name", () => shard.Name);
-        app.MapGet(
-            "/count",
-            (HttpContext context) =>
-            {
-                var count = (context.Session.GetInt32("count") ?? 0) + 1;
-                context.Session.SetInt32("count", count);
-                return $"{shard.Name} {count}";
-            }
-        );
+        app.MapGet("/count", (HttpContext context) =>
+        {
+            var count = (context.Session.GetInt32("count") ?? 0) + 1;
+            context.Session.SetInt32("count", count);
+            return $"{shard.Name} {count}";
+        });
     }
 
     private void AddServices(WebApplicationBuilder builder, ISwimBuilder swim)

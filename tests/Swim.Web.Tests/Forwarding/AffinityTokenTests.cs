@@ -28,9 +28,8 @@ public sealed class AffinityTokenTests : IAsyncLifetime
     {
         _home = await _shards.StartAsync(forwards: false);
         _other = await _shards.StartAsync(forwards: false);
-        await Acquaintance.WaitAsync(
-            [_home.Cluster, _other.Cluster],
-            said => said.Tags.ContainsKey("swim:affinity")
+        await Acquaintance.WaitAsync([_home.Cluster, _other.Cluster], said =>
+            said.Tags.ContainsKey("swim:affinity")
         );
     }
 

@@ -44,9 +44,8 @@ public sealed class BodyAccessTests
         await using var shards = new Shards
         {
             Map = (app, _) =>
-                app.MapPost(
-                        "/copy/{way}",
-                        (HttpContext context, string way) => Copiers[way](context, new byte[100])
+                app.MapPost("/copy/{way}", (HttpContext context, string way) =>
+                        Copiers[way](context, new byte[100])
                     )
                     .ForwardToOwner("way"),
         };
@@ -68,15 +67,12 @@ public sealed class BodyAccessTests
         await using var shards = new Shards
         {
             Map = (app, _) =>
-                app.MapGet(
-                        "/early/{id}",
-                        async context =>
-                        {
-                            await context.Response.WriteAsync("done");
-                            await context.Response.CompleteAsync();
-                            await answered.Task.WaitAsync(Deadline.Token);
-                        }
-                    )
+                app.MapGet("/early/{id}", async context =>
+                    {
+                        await context.Response.WriteAsync("done");
+                        await context.Response.CompleteAsync();
+                        await answered.Task.WaitAsync(Deadline.Token);
+                    })
                     .ForwardToOwner("id"),
         };
         var shard = await shards.StartAsync();
@@ -104,10 +100,8 @@ public sealed class BodyAccessTests
                         return next(context);
                     }
                 );
-                app.MapPost(
-                        "/rest",
-                        async Task<string> (HttpRequest request) =>
-                            $"{request.HttpContext.Items["head"]} {await shard.EchoAsync(request)}"
+                app.MapPost("/rest", async Task<string> (HttpRequest request) =>
+                        $"{request.HttpContext.Items["head"]} {await shard.EchoAsync(request)}"
                     )
                     .ForwardToOwner(context => (string?)context.Items["head"]);
             },

@@ -287,9 +287,8 @@ public sealed partial class DifferentialTests(TwinApplication twins) : IClassFix
             Content = one.Content?.Invoke(),
             Headers = { Host = "shop.example" },
         };
-        Array.ForEach(
-            one.Headers,
-            header => request.Headers.Add(header.Split(": ")[0], header.Split(": ")[1])
+        Array.ForEach(one.Headers, header =>
+            request.Headers.Add(header.Split(": ")[0], header.Split(": ")[1])
         );
         return request;
     }

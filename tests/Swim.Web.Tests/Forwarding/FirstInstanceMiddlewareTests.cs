@@ -82,10 +82,8 @@ public sealed class FirstInstanceMiddlewareTests
             {
                 app.UseForwardedHeaders(new() { ForwardedHeaders = ForwardedHeaders.XForwardedFor });
                 app.UseHttpMethodOverride(new() { FormFieldName = "_method" }).UseRouting();
-                app.MapDelete(
-                        "/item/{id}",
-                        (HttpContext context) =>
-                            $"{shard.Name} {context.Connection.RemoteIpAddress} {context.Request.Form["name"]}"
+                app.MapDelete("/item/{id}", (HttpContext context) =>
+                        $"{shard.Name} {context.Connection.RemoteIpAddress} {context.Request.Form["name"]}"
                     )
                     .ForwardToOwner("id");
             },
@@ -118,9 +116,8 @@ public sealed class FirstInstanceMiddlewareTests
             Map = (app, shard) =>
             {
                 app.UseRateLimiter();
-                app.MapPost(
-                        "/piped/{id}",
-                        (HttpContext context) => context.Request.BodyReader.CopyToAsync(context.Response.Body)
+                app.MapPost("/piped/{id}", (HttpContext context) =>
+                        context.Request.BodyReader.CopyToAsync(context.Response.Body)
                     )
                     .RequireRateLimiting("one")
                     .ForwardToOwner("id");

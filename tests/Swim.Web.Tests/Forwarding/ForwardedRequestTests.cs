@@ -85,9 +85,8 @@ public sealed class ForwardedRequestTests
                     kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2);
                 }),
             Map = (app, _) =>
-                app.MapPost(
-                        "/duplex/{id}",
-                        context => context.Request.BodyReader.CopyToAsync(context.Response.BodyWriter)
+                app.MapPost("/duplex/{id}", context =>
+                        context.Request.BodyReader.CopyToAsync(context.Response.BodyWriter)
                     )
                     .ForwardToOwner("id"),
         };
@@ -123,15 +122,12 @@ public sealed class ForwardedRequestTests
         await using var shards = new Shards
         {
             Map = (app, shard) =>
-                app.MapPost(
-                        "/upload/{id}",
-                        async (HttpRequest request) =>
-                        {
-                            var lines = new StreamReader(request.Body);
-                            firstLine.SetResult(await lines.ReadLineAsync());
-                            return $"{shard.Name}:{await lines.ReadToEndAsync()}";
-                        }
-                    )
+                app.MapPost("/upload/{id}", async (HttpRequest request) =>
+                    {
+                        var lines = new StreamReader(request.Body);
+                        firstLine.SetResult(await lines.ReadLineAsync());
+                        return $"{shard.Name}:{await lines.ReadToEndAsync()}";
+                    })
                     .ForwardToOwner("id"),
         };
         var (entry, _) = await shards.StartPairAsync();
@@ -203,10 +199,8 @@ public sealed class ForwardedRequestTests
             Map = (app, shard) =>
             {
                 app.UseDeveloperExceptionPage().UseRequestDecompression().UseAntiforgery();
-                app.MapGet(
-                    "/token",
-                    (HttpContext context, IAntiforgery tokens) =>
-                        tokens.GetAndStoreTokens(context).RequestToken
+                app.MapGet("/token", (HttpContext context, IAntiforgery tokens) =>
+                    tokens.GetAndStoreTokens(context).RequestToken
                 );
                 app.MapPost("/form/{id}", ([FromForm] string item) => $"{shard.Name}:{item}")
                     .ForwardToOwner("id");
@@ -325,10 +319,8 @@ public sealed class ForwardedRequestTests
                 });
             },
             Map = (app, shard) =>
-                app.MapGet(
-                        "/tls/{id}",
-                        (HttpContext context) =>
-                            $"{shard.Name} {(context.Features.Get<ITlsConnectionFeature>() is null ? "plain" : context.Request.Scheme)}"
+                app.MapGet("/tls/{id}", (HttpContext context) =>
+                        $"{shard.Name} {(context.Features.Get<ITlsConnectionFeature>() is null ? "plain" : context.Request.Scheme)}"
                     )
                     .ForwardToOwner("id"),
         };

@@ -27,10 +27,8 @@ public sealed class ForwardedResponseTests
                         _ => encoding
                 ),
             Map = (app, _) =>
-                app.MapGet(
-                        "/name/{id}",
-                        string (HttpContext context) =>
-                            $"{context.Response.Headers["X-Name"] = context.Request.Headers["X-Name"]}"
+                app.MapGet("/name/{id}", string (HttpContext context) =>
+                        $"{context.Response.Headers["X-Name"] = context.Request.Headers["X-Name"]}"
                     )
                     .ForwardToOwner("id"),
         };
@@ -66,13 +64,11 @@ public sealed class ForwardedResponseTests
             {
                 app.UsePathBase("/shop").UseRewriter(new RewriteOptions().AddRewrite("^old$", "mine", true));
                 app.UseRouting().UseAuthentication().UseAuthorization();
-                app.MapGet(
-                    "/Account/Login",
-                    () => Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, "me")], "test")))
+                app.MapGet("/Account/Login", () =>
+                    Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, "me")], "test")))
                 );
-                app.MapGet(
-                        "/mine",
-                        (HttpRequest request) => $"{shard.Name} {request.PathBase} {request.Path}"
+                app.MapGet("/mine", (HttpRequest request) =>
+                        $"{shard.Name} {request.PathBase} {request.Path}"
                     )
                     .RequireAuthorization()
                     .RequireHost("127.0.0.1")
@@ -125,16 +121,13 @@ public sealed class ForwardedResponseTests
         new()
         {
             Map = (app, _) =>
-                app.MapGet(
-                        "/idle/{id}",
-                        async context =>
-                        {
-                            await context.Response.Body.FlushAsync();
-                            await end.WaitAsync(context.RequestAborted)
-                                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                            context.Abort();
-                        }
-                    )
+                app.MapGet("/idle/{id}", async context =>
+                    {
+                        await context.Response.Body.FlushAsync();
+                        await end.WaitAsync(context.RequestAborted)
+                            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                        context.Abort();
+                    })
                     .ForwardToOwner("id"),
         };
 }

@@ -53,14 +53,11 @@ public sealed class ForwardingRetryTests
                 app.UseStatusCodePagesWithReExecute("/error/{0}");
                 app.UseExceptionHandler("/error/500");
                 app.Map("/error/{id}", () => shard.Name).ForwardToOwner("id");
-                app.MapPost(
-                    "/orders",
-                    () =>
-                    {
-                        shard.Handled.Enqueue("order");
-                        return failure == "status" ? Results.StatusCode(500) : throw new TimeoutException();
-                    }
-                );
+                app.MapPost("/orders", () =>
+                {
+                    shard.Handled.Enqueue("order");
+                    return failure == "status" ? Results.StatusCode(500) : throw new TimeoutException();
+                });
             },
         };
         var (a, b) = await shards.StartPairAsync();
@@ -155,17 +152,14 @@ public sealed class ForwardingRetryTests
                     )
                 ),
             Map = (app, shard) =>
-                app.Map(
-                        "/close/{id}",
-                        context =>
-                        {
-                            shard.Handled.Enqueue("closed");
+                app.Map("/close/{id}", context =>
+                    {
+                        shard.Handled.Enqueue("closed");
 
-                            // An orderly close, as after the end of a process, is the case in which .NET sends a request again.
-                            sockets[context.Connection.LocalPort].Shutdown(SocketShutdown.Send);
-                            return Task.CompletedTask;
-                        }
-                    )
+                        // An orderly close, as after the end of a process, is the case in which .NET sends a request again.
+                        sockets[context.Connection.LocalPort].Shutdown(SocketShutdown.Send);
+                        return Task.CompletedTask;
+                    })
                     .ForwardToOwner("id"),
         };
         var (entry, owner) = await shards.StartPairAsync();
@@ -301,9 +295,8 @@ public sealed class ForwardingRetryTests
         await using var shards = new Shards
         {
             Map = (app, _) =>
-                app.MapPost(
-                        "/slow/{id}",
-                        () => started.TrySetResult() ? finish.Task : Task.FromResult("twice")
+                app.MapPost("/slow/{id}", () =>
+                        started.TrySetResult() ? finish.Task : Task.FromResult("twice")
                     )
                     .ForwardToOwner("id"),
         };

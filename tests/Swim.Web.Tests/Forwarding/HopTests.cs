@@ -99,15 +99,12 @@ public sealed class HopTests
         await using var shards = new Shards
         {
             Map = (app, shard) =>
-                app.MapPost(
-                        "/mimic/{id}",
-                        (HttpContext context) =>
-                        {
-                            shard.Handled.Enqueue($"{context.Request.Headers["Swim-Hop"]}");
-                            context.Response.Headers["Swim-Refused"] = "NotOwner 00ff";
-                            return Results.StatusCode(421);
-                        }
-                    )
+                app.MapPost("/mimic/{id}", (HttpContext context) =>
+                    {
+                        shard.Handled.Enqueue($"{context.Request.Headers["Swim-Hop"]}");
+                        context.Response.Headers["Swim-Refused"] = "NotOwner 00ff";
+                        return Results.StatusCode(421);
+                    })
                     .ForwardToOwner("id"),
         };
         var (entry, owner) = await shards.StartPairAsync();

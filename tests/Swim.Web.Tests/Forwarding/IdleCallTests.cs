@@ -21,14 +21,11 @@ public sealed class IdleCallTests
                     kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2)
                 ),
             Map = (app, _) =>
-                app.MapPost(
-                        "/call/{id}",
-                        async context =>
-                        {
-                            await context.Response.Body.FlushAsync();
-                            await context.Request.BodyReader.CopyToAsync(context.Response.BodyWriter);
-                        }
-                    )
+                app.MapPost("/call/{id}", async context =>
+                    {
+                        await context.Response.Body.FlushAsync();
+                        await context.Request.BodyReader.CopyToAsync(context.Response.BodyWriter);
+                    })
                     .ForwardToOwner("id"),
         };
         var (entry, _) = await shards.StartPairAsync();

@@ -35,9 +35,8 @@ public sealed class SessionStoreTests
             Map = Map,
         };
         Shard[] both = [await shards.StartAsync(forwards: false), await shards.StartAsync(forwards: false)];
-        await Acquaintance.WaitAsync(
-            both.Select(instance => instance.Cluster),
-            said => said.Tags.ContainsKey(Swim.Yarp.InstanceToken.Tag)
+        await Acquaintance.WaitAsync(both.Select(instance => instance.Cluster), said =>
+            said.Tags.ContainsKey(Swim.Yarp.InstanceToken.Tag)
         );
         using var browser = new HttpClient(
             new SocketsHttpHandler { UseProxy = false, CookieContainer = new CookieContainer() }

@@ -10,16 +10,12 @@ public sealed class EarlyStopTests
     public async Task A_stop_during_the_wait_for_the_join_or_for_the_keys_is_no_failure(bool hasJoinTimeout)
     {
         using var silentSeed = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        await using var service = new FullService(
-            null,
-            swim =>
-                swim.Configure(options =>
-                {
-                    options.Seeds.Add($"{silentSeed.Client.LocalEndPoint}");
-                    options.JoinTimeout = hasJoinTimeout ? Deadline.Longest : null;
-                    options.LeaveTimeout = TimeSpan.FromMilliseconds(100);
-                })
-        );
+        await using var service = new FullService(null, swim => swim.Configure(options =>
+            {
+                options.Seeds.Add($"{silentSeed.Client.LocalEndPoint}");
+                options.JoinTimeout = hasJoinTimeout ? Deadline.Longest : null;
+                options.LeaveTimeout = TimeSpan.FromMilliseconds(100);
+            }));
         var starting = service.StartAsync(Deadline.Token);
         await silentSeed.ReceiveAsync(Deadline.Token);
 

@@ -185,9 +185,8 @@ public sealed class HostLifeTests
     public async Task During_a_slow_start_only_a_call_of_the_application_is_logged()
     {
         FullService service = null!;
-        await using var _ = service = new FullService(
-            null,
-            swim => swim.Services.AddHostedService(_ => new Starter(MigrateAsync))
+        await using var _ = service = new FullService(null, swim =>
+            swim.Services.AddHostedService(_ => new Starter(MigrateAsync))
         );
         service.Services.GetMemberContext("").HostStart.TimeLimit = TimeSpan.FromMilliseconds(1);
 

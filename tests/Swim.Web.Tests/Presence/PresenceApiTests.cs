@@ -34,17 +34,15 @@ public sealed class PresenceApiTests : HubFarm
         var presence = (await StartSiteAsync(options => options.MaxEntries = 1002)).Presence;
         using var handle = presence.Track(new string('é', 128), new string('d', 1024));
 
-        Refused(
-            "userId must be 1 to 256 bytes long in UTF-8, but is 258",
-            () => presence.Track(new string('é', 129))
+        Refused("userId must be 1 to 256 bytes long in UTF-8, but is 258", () =>
+            presence.Track(new string('é', 129))
         );
         Refused("userId must not contain half", () => presence.Track("\ud800"));
         Refused("group must be 1 to 256 bytes", () => handle.Join(""));
         Refused("group must be 1 to 256 bytes", () => presence.WatchAsync("", Deadline.Token));
         Refused("data must be at most 1,024 bytes", () => handle.SetData(new string('d', 1025)));
-        await Assert.ThrowsAsync<ArgumentException>(
-            "limit",
-            async () => await presence.ListAsync(null, null, 1001, Deadline.Token)
+        await Assert.ThrowsAsync<ArgumentException>("limit", async () =>
+            await presence.ListAsync(null, null, 1001, Deadline.Token)
         );
 
         Enumerable.Range(0, 1000).ToList().ForEach(number => handle.Join($"{number}"));

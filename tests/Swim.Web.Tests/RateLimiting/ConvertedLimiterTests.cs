@@ -112,9 +112,8 @@ public sealed class ConvertedLimiterTests
         Assert.Equal(8, requests.Count(request => request.IsCompleted));
 
         members.Run(0.03);
-        Assert.DoesNotContain(
-            await Task.WhenAll(requests).Within("all are refused"),
-            lease => lease.IsAcquired
+        Assert.DoesNotContain(await Task.WhenAll(requests).Within("all are refused"), lease =>
+            lease.IsAcquired
         );
     }
 
@@ -275,20 +274,17 @@ public sealed class ConvertedLimiterTests
         var idleCreated = 0;
         var busyCreated = 0;
         var limiter = PartitionedRateLimiter.Create<string, string>(key =>
-            limit.GetFixedWindowLimiter(
-                key,
-                _ =>
+            limit.GetFixedWindowLimiter(key, _ =>
+            {
+                idleCreated += key == "idle" ? 1 : 0;
+                busyCreated += key == "busy" ? 1 : 0;
+                return new()
                 {
-                    idleCreated += key == "idle" ? 1 : 0;
-                    busyCreated += key == "busy" ? 1 : 0;
-                    return new()
-                    {
-                        PermitLimit = 1,
-                        Window = Three.Window,
-                        QueueLimit = 1,
-                    };
-                }
-            )
+                    PermitLimit = 1,
+                    Window = Three.Window,
+                    QueueLimit = 1,
+                };
+            })
         );
         limiter.AttemptAcquire("busy");
         Task<RateLimitLease> waiting = null!;

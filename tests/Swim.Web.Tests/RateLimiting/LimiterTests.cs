@@ -115,27 +115,22 @@ public sealed class LimiterTests
 
         AssertFails("AddClusterRateLimits()", () => bare.Services.GetSwimRateLimit("two"));
         AssertFails("from 1 to 64 characters", () => services.GetSwimRateLimit(""));
-        AssertFails(
-            "Window must be more than zero",
-            () => limit.CreateFixedWindowLimiter(new() { PermitLimit = 1 })
+        AssertFails("Window must be more than zero", () =>
+            limit.CreateFixedWindowLimiter(new() { PermitLimit = 1 })
         );
         AssertFails("PermitLimit must be more than zero", () => limit.CreateConcurrencyLimiter(new()));
-        AssertFails(
-            "SegmentsPerWindow must be from 1 to 3600",
-            () => limit.CreateSlidingWindowLimiter(new() { PermitLimit = 1, Window = Two.Window })
+        AssertFails("SegmentsPerWindow must be from 1 to 3600", () =>
+            limit.CreateSlidingWindowLimiter(new() { PermitLimit = 1, Window = Two.Window })
         );
         AssertFails("permitCount", () => limit.CreateFixedWindowLimiter(Two).AttemptAcquire(3));
-        AssertFails(
-            "override ToString",
-            () => limit.GetFixedWindowLimiter(new object(), _ => Two).Factory(new object())
+        AssertFails("override ToString", () =>
+            limit.GetFixedWindowLimiter(new object(), _ => Two).Factory(new object())
         );
-        AssertFails(
-            "into the partition key",
-            () => Enumerable.Range(0, 256).Select(i => services.GetSwimRateLimit($"{i}")).ToList()
+        AssertFails("into the partition key", () =>
+            Enumerable.Range(0, 256).Select(i => services.GetSwimRateLimit($"{i}")).ToList()
         );
-        AssertFails(
-            "OwnerTimeout must be",
-            () => new ServiceCollection().AddSwim().AddClusterRateLimits(one => one.OwnerTimeout = default)
+        AssertFails("OwnerTimeout must be", () =>
+            new ServiceCollection().AddSwim().AddClusterRateLimits(one => one.OwnerTimeout = default)
         );
 
         var twice = new ServiceCollection();

@@ -21,13 +21,11 @@ public sealed class MiddlewareLimitTests
             Limits = limits =>
                 limits
                     .AddSwimFixedWindowLimiter("fixed", one => (one.PermitLimit, one.Window) = (5, Hour))
-                    .AddSwimSlidingWindowLimiter(
-                        "sliding",
-                        one => (one.PermitLimit, one.Window, one.SegmentsPerWindow) = (5, Hour, 4)
+                    .AddSwimSlidingWindowLimiter("sliding", one =>
+                        (one.PermitLimit, one.Window, one.SegmentsPerWindow) = (5, Hour, 4)
                     )
-                    .AddSwimTokenBucketLimiter(
-                        "bucket",
-                        one => (one.TokenLimit, one.TokensPerPeriod, one.ReplenishmentPeriod) = (5, 1, Hour)
+                    .AddSwimTokenBucketLimiter("bucket", one =>
+                        (one.TokenLimit, one.TokensPerPeriod, one.ReplenishmentPeriod) = (5, 1, Hour)
                     ),
             Map = app => Array.ForEach(names, name => app.MapGet(name, () => "").RequireRateLimiting(name)),
         };
@@ -87,13 +85,11 @@ public sealed class MiddlewareLimitTests
         }
 
         static RateLimitPartition<string> Chain(HttpContext context) =>
-            RateLimitPartition.Get(
-                $"{context.Request.RouteValues["user"]}",
-                user =>
-                    RateLimiter.CreateChained(
-                        context.GetSwimRateLimit("user").CreateFixedWindowLimiter(user, Window(5)),
-                        context.GetSwimRateLimit("hundred").CreateFixedWindowLimiter(user, Window(100))
-                    )
+            RateLimitPartition.Get($"{context.Request.RouteValues["user"]}", user =>
+                RateLimiter.CreateChained(
+                    context.GetSwimRateLimit("user").CreateFixedWindowLimiter(user, Window(5)),
+                    context.GetSwimRateLimit("hundred").CreateFixedWindowLimiter(user, Window(100))
+                )
             );
     }
 

@@ -186,9 +186,8 @@ public abstract class BackplaneContract(ThreeServers servers) : HubFarm
     {
         var client = await ConnectAsync(B, protocol);
         client.Connection.On<Order, Order>("Double", order => order with { Count = 2 * order.Count });
-        client.Connection.On<string, string?>(
-            "Ask",
-            question => question == "null" ? null : $"re: {question}"
+        client.Connection.On<string, string?>("Ask", question =>
+            question == "null" ? null : $"re: {question}"
         );
 
         var orders = await Task.WhenAll(
@@ -220,9 +219,8 @@ public abstract class BackplaneContract(ThreeServers servers) : HubFarm
     public async Task A_client_error_or_a_result_of_the_wrong_type_is_a_hub_exception(string protocol)
     {
         var client = await ConnectAsync(B, protocol);
-        client.Connection.On<string, string>(
-            "Ask",
-            question => question == "fail" ? throw new InvalidOperationException("No tea.") : question
+        client.Connection.On<string, string>("Ask", question =>
+            question == "fail" ? throw new InvalidOperationException("No tea.") : question
         );
 
         foreach (var server in new[] { A, B })

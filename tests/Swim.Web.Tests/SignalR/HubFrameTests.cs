@@ -44,9 +44,8 @@ public sealed class HubFrameTests
     {
         foreach (var bytes in Samples.Select(sample => HubFrameCodec.Write(sample.Frame)))
         {
-            Assert.All(
-                Enumerable.Range(0, bytes.Length),
-                length => Assert.Null(HubFrameCodec.Read(bytes.AsMemory(0, length)))
+            Assert.All(Enumerable.Range(0, bytes.Length), length =>
+                Assert.Null(HubFrameCodec.Read(bytes.AsMemory(0, length)))
             );
         }
     }

@@ -209,9 +209,8 @@ internal sealed class WitnessKeeper(
         }
         else if (first == askAt)
         {
-            Run(
-                table.ClaimVoteAsync(request!.Owner, request.Vote, Self),
-                isTaken => _requests.Answered(request, isTaken, Now.Ticks)
+            Run(table.ClaimVoteAsync(request!.Owner, request.Vote, Self), isTaken =>
+                _requests.Answered(request, isTaken, Now.Ticks)
             );
         }
         else
@@ -244,9 +243,8 @@ internal sealed class WitnessKeeper(
             _registered = self;
             var row = new WitnessRow(self, _renewals, witness.Removals, witness.Reservations.Reservations);
             var first = NewVote(self, Now.TimeOfDay);
-            Run(
-                table.RegisterAsync(Cluster, row, first, Now.TimeOfDay),
-                present => Registered(present, first)
+            Run(table.RegisterAsync(Cluster, row, first, Now.TimeOfDay), present =>
+                Registered(present, first)
             );
         }
     }

@@ -131,9 +131,8 @@ internal sealed partial record Incident(
         var hasPredecessor = afterOthers > 0 || about[0].Kind == EvidenceKind.Renamed;
 
         return hasPredecessor && about.Skip(afterOthers).Any(IsAccusation)
-            ? about.FindIndex(
-                afterOthers,
-                piece => IsAccusation(piece) || piece.Kind == EvidenceKind.ProbeFailed
+            ? about.FindIndex(afterOthers, piece =>
+                IsAccusation(piece) || piece.Kind == EvidenceKind.ProbeFailed
             )
             : 0;
     }

@@ -50,43 +50,28 @@ internal sealed class Handovers
         var contents = new ContentRequests(member, Sender);
         var pieces = new ItemPieces(member);
         var changes = new RecentChanges(member, Sender);
-        Joining = new JoinHandover(
-            member,
-            clock,
-            Doubt,
-            wasReady => new StateFetch(
-                member,
-                Sender,
-                clock,
-                contents,
-                new MissingItems(member, Sender, clock, pieces),
-                lifetimes,
-                wasReady
-            )
-        );
-        Leaving = new(
+        Joining = new JoinHandover(member, clock, Doubt, wasReady => new StateFetch(
             member,
             Sender,
-            RecentLeaves,
-            changes,
-            () =>
-                new Departure(
-                    member,
-                    Sender,
-                    new HandoverClock(time, member.Clock),
-                    new UnconfirmedData(member, lifetimes)
-                )
+            clock,
+            contents,
+            new MissingItems(member, Sender, clock, pieces),
+            lifetimes,
+            wasReady
+        ));
+        Leaving = new(member, Sender, RecentLeaves, changes, () =>
+            new Departure(
+                member,
+                Sender,
+                new HandoverClock(time, member.Clock),
+                new UnconfirmedData(member, lifetimes)
+            )
         );
         var news = new NewsRequests(member, Sender, Leaving);
         var polling = new DownMemberPolling(member, Sender, () => news.IsAnswered);
         var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, Joining);
-        var receiver = new HandoverReceiver(
-            member,
-            Sender,
-            answers,
-            contents,
-            Doubt,
-            (to, items) => Gossiped?.Invoke(to, items)
+        var receiver = new HandoverReceiver(member, Sender, answers, contents, Doubt, (to, items) =>
+            Gossiped?.Invoke(to, items)
         )
         {
             Replied = (Action<HandoverReply>)Joining.OnReply + Leaving.OnReply + news.OnReply,

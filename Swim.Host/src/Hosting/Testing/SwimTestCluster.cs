@@ -150,9 +150,8 @@ public sealed class SwimTestCluster
     public void Split(params IEnumerable<IServiceProvider>[] groups)
     {
         ArgumentNullException.ThrowIfNull(groups);
-        var sides = Array.ConvertAll(
-            groups,
-            group => group.SelectMany(host => MembersOf(host, nameof(groups))).ToArray()
+        var sides = Array.ConvertAll(groups, group =>
+            group.SelectMany(host => MembersOf(host, nameof(groups))).ToArray()
         );
         var named = sides.SelectMany(side => side).ToList();
 

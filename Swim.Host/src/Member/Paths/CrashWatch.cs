@@ -25,10 +25,8 @@ internal sealed class CrashWatch(HostedMember member) : Feature
 
             if (member.Snapshot.IsUnreachable(target))
             {
-                member.Paths.CheckCrashed(
-                    target,
-                    probe.BeganAt,
-                    () => member.Instance.PortClosed(target, member.Runtime)
+                member.Paths.CheckCrashed(target, probe.BeganAt, () =>
+                    member.Instance.PortClosed(target, member.Runtime)
                 );
             }
         }

@@ -105,9 +105,8 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     /// has answered by now.
     /// </summary>
     public void CheckVacant(IReadOnlyList<NodeIdentity> seeds, Action<bool> judged) =>
-        member.Begin(
-            new CheckPortsClosed([.. seeds.Select(seed => seed.EndPoint)]),
-            (areClosed, _) => judged(areClosed)
+        member.Begin(new CheckPortsClosed([.. seeds.Select(seed => seed.EndPoint)]), (areClosed, _) =>
+            judged(areClosed)
         );
 
     /// <summary>Schedules another look at the closed ports that await confirmation, because a connection was refused.</summary>

@@ -18,9 +18,8 @@ internal sealed record KnownSeeds(
     /// </summary>
     public NodeIdentity[] FindUnmet(SwimSnapshot<NodeIdentity> snapshot, bool isStrict)
     {
-        var unmet = Array.FindAll(
-            Present,
-            seed => !snapshot.TryGetMember(seed, out _) && !MemberRemovals.IsRemovedAt(snapshot, seed)
+        var unmet = Array.FindAll(Present, seed =>
+            !snapshot.TryGetMember(seed, out _) && !MemberRemovals.IsRemovedAt(snapshot, seed)
         );
         return isStrict && unmet.Length > snapshot.Members.Count
             ? unmet

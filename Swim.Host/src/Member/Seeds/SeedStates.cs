@@ -58,11 +58,9 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
 
     /// <summary>The addresses at which another instance may run. Requests that all come back are no proof while the member still seeks a cluster.</summary>
     public NodeIdentity[] Others =>
-        Array.FindAll(
-            _hasDecided ? Lookups.Addresses : [],
-            seed =>
-                !IsOwnByLoopback(seed)
-                && (member.Life.Now.Stage == LifeStage.Seeking || StateOf(seed) != SeedState.Self)
+        Array.FindAll(_hasDecided ? Lookups.Addresses : [], seed =>
+            !IsOwnByLoopback(seed)
+            && (member.Life.Now.Stage == LifeStage.Seeking || StateOf(seed) != SeedState.Self)
         );
 
     /// <summary>Whether all lookups have ended, so that <see cref="Others"/> is complete.</summary>
@@ -140,9 +138,8 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
 
     /// <summary>One address for each other instance that the seeds name. An instance may have one of each family, so only this member's family counts.</summary>
     private NodeIdentity[] Instances =>
-        Array.FindAll(
-            Lookups.Addresses,
-            seed => seed.IsIPv4 == member.Identity.IsIPv4 && !IsOwnByLoopback(seed)
+        Array.FindAll(Lookups.Addresses, seed =>
+            seed.IsIPv4 == member.Identity.IsIPv4 && !IsOwnByLoopback(seed)
         );
 
     /// <summary>Whether one address of a list is this member's. A single address may be a balancer that hides other instances.</summary>

@@ -92,9 +92,8 @@ public static class MessagingBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(type);
         ArgumentNullException.ThrowIfNull(handle);
-        return builder.AddMessageHandler(
-            name,
-            (services, message, token) => handle(services, ValueOf(message, type), token)
+        return builder.AddMessageHandler(name, (services, message, token) =>
+            handle(services, ValueOf(message, type), token)
         );
     }
 
@@ -147,9 +146,8 @@ public static class MessagingBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         MessageBounds.RequireMessageName(name, nameof(name));
-        builder.Services.AddKeyedSingleton(
-            builder.Name,
-            (services, _) => new ScopedHandler(services, name, handle, handlesMarks)
+        builder.Services.AddKeyedSingleton(builder.Name, (services, _) =>
+            new ScopedHandler(services, name, handle, handlesMarks)
         );
         return builder;
     }

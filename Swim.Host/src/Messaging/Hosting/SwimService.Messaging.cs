@@ -28,9 +28,8 @@ internal sealed partial class SwimService
         _handlers = Task.WhenAll(_handled.Select(one => RunHandler(one.Subscription, one.Handler)));
 
     private Task RunHandler(NodeSubscription subscription, ScopedHandler handler) =>
-        Context.Run(
-            $"handler {handler.Name}",
-            () => subscription.RunAsync(handler, _handlersCancelled.Token)
+        Context.Run($"handler {handler.Name}", () =>
+            subscription.RunAsync(handler, _handlersCancelled.Token)
         );
 
     public async Task EndHandlersAsync()

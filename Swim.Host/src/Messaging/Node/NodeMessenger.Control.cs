@@ -19,8 +19,8 @@ internal sealed partial class NodeMessenger
         var span = StartSpan(message.Kind, name);
         long? began = Telemetry.MeasuresTime ? Clock.GetTimestamp() : null;
         var transmission = Prepare(message.Kind, message.To, name, message.Payload);
-        var timeout =
-            message.Timeout ?? (message.Kind == RecordKind.Call ? Options.CallTimeout : Options.SendTimeout);
+        var timeout = message.Timeout
+            ?? (message.Kind == RecordKind.Call ? Options.CallTimeout : Options.SendTimeout);
         Activity.Current = outer;
         Activate();
 

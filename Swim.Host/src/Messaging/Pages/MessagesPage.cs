@@ -43,17 +43,16 @@ internal sealed class MessagesPage(NodeMessenger? messenger) : IDashboardPage
 
     private static readonly TableLayout<BacklogRow> Backlogs = new TableLayout<BacklogRow>()
         .Member("from", "From", one => one.Member)
-        .Column(
-            new("to", "To", PageColumnKind.Member),
-            one => new JsonObject { ["name"] = one.Backlog.Name, ["endpoint"] = one.Backlog.EndPoint }
-        )
+        .Column(new("to", "To", PageColumnKind.Member), one => new JsonObject
+        {
+            ["name"] = one.Backlog.Name,
+            ["endpoint"] = one.Backlog.EndPoint,
+        })
         .Status(Tones, one => one.Status)
         .Number("messages", "Messages", one => one.Backlog.Messages)
         .Column(new("bytes", "Buffered", PageColumnKind.Bytes), one => one.Backlog.Bytes)
-        .Text(
-            "blockedNames",
-            "No room for",
-            one => ArrayOf(one.Backlog.BlockedNames.Select(name => (JsonNode?)name))
+        .Text("blockedNames", "No room for", one =>
+            ArrayOf(one.Backlog.BlockedNames.Select(name => (JsonNode?)name))
         );
 
     public string Name => PageName;

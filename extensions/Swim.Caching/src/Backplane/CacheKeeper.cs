@@ -64,12 +64,8 @@ internal sealed class CacheKeeper : Extension
         _logger = logger;
         Memory = new TrustedMemory(effects, options, logger);
         _instances = new CacheInstances(effects);
-        _absences = new Absences(
-            effects,
-            options,
-            ProcessEnds.Of(Member),
-            AbsenceEnded,
-            returned: instance => NoteReturn(instance, "is back")
+        _absences = new Absences(effects, options, ProcessEnds.Of(Member), AbsenceEnded, returned: instance =>
+            NoteReturn(instance, "is back")
         );
         _cover = new WitnessCover(effects, options, _absences, Memory);
         _catchUp = new CatchUp(effects, _instances, Memory, _cover.AskWhoIsAbsent, CaughtUp);

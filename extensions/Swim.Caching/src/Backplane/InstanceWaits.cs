@@ -92,11 +92,8 @@ internal sealed class InstanceWaits(
 
         foreach (var other in others)
         {
-            effects.Call(
-                other,
-                CacheMessages.Confirm,
-                options.MaxStaleTime,
-                result => Answered(other, result)
+            effects.Call(other, CacheMessages.Confirm, options.MaxStaleTime, result =>
+                Answered(other, result)
             );
         }
 

@@ -145,9 +145,8 @@ internal partial class ClusterHybridCache
             Array.ForEach(part, NoteForFills);
             var levels = BeginChange(part);
             var change = Task.WhenAll(
-                Array.ConvertAll(
-                    part,
-                    removal => RemoveFromLevelsAsync(levels.Cache, removal, cancellationToken)
+                Array.ConvertAll(part, removal =>
+                    RemoveFromLevelsAsync(levels.Cache, removal, cancellationToken)
                 )
             );
             await EndChangeAsync(new ValueTask(change), part, null).ConfigureAwait(false);

@@ -69,10 +69,8 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         var loader = new Loader<
             (TState State, Func<TState, TContext, CancellationToken, ValueTask<T>> Factory),
             T
-        >(
-            (state, factory),
-            null,
-            static (call, context, stop) => call.Factory(call.State, (TContext)context, stop)
+        >((state, factory), null, static (call, context, stop) =>
+            call.Factory(call.State, (TContext)context, stop)
         );
         return ReadAsync(key, loader, options, tags, cancellationToken);
     }

@@ -113,13 +113,11 @@ internal sealed class CacheRegistration
                 _resolveCache(services);
                 var backplane = BackplaneOf(services);
                 backplane.Start();
-                backplane.Driver.When(
-                    member.Started,
-                    _ =>
-                        member
-                            .Cluster?.GetPages()
-                            .GetOrAdd(CachesPage.PageName, () => new CachesPage())
-                            ?.Add(backplane)
+                backplane.Driver.When(member.Started, _ =>
+                    member
+                        .Cluster?.GetPages()
+                        .GetOrAdd(CachesPage.PageName, () => new CachesPage())
+                        ?.Add(backplane)
                 );
             }
         }

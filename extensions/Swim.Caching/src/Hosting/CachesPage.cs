@@ -145,8 +145,8 @@ internal sealed class CachesPage : IDashboardPage
     /// <summary>One sentence for all instances of a cache that are in the same condition, because one crash clears them all.</summary>
     private static PageTrouble TroubleOf(List<Instance> instances)
     {
-        var one =
-            instances.MaxBy(instance => instance.Cache.RecentClearings.LastOrDefault()?.At) ?? instances[0];
+        var one = instances.MaxBy(instance => instance.Cache.RecentClearings.LastOrDefault()?.At)
+            ?? instances[0];
         var others = instances.Count == 1 ? "" : $" It happened at {instances.Count} instances in all.";
 
         return one.Cache.Doubt is { } doubt

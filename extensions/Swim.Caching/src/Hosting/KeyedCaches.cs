@@ -121,19 +121,16 @@ internal sealed class KeyedCaches
         var key = inner.ServiceKey;
         _services.Remove(inner);
         _services.AddKeyedSingleton(key, Create);
-        _services.AddKeyedSingleton<HybridCache>(
-            key,
-            (services, _) => services.GetRequiredKeyedService<ClusterHybridCache>(key)
+        _services.AddKeyedSingleton<HybridCache>(key, (services, _) =>
+            services.GetRequiredKeyedService<ClusterHybridCache>(key)
         );
 
         ClusterHybridCache Create(IServiceProvider services, object? _)
         {
             var backplane = registration.BackplaneOf(services);
             return backplane.Attach(
-                ContextOverload.CreateCache(
-                    backplane,
-                    services,
-                    levels => (HybridCache)inner.KeyedImplementationFactory!(levels, key)
+                ContextOverload.CreateCache(backplane, services, levels =>
+                    (HybridCache)inner.KeyedImplementationFactory!(levels, key)
                 )
             );
         }

@@ -20,10 +20,12 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
         CancellationToken cancellationToken = default
     )
     {
-        var jobs = Array.ConvertAll(
-            MemberJobs.Of(member).Runners,
-            runner => new CheckedJob(runner.Job.Name, runner.KeyName, runner.Schedule, runner.TimeZone)
-        );
+        var jobs = Array.ConvertAll(MemberJobs.Of(member).Runners, runner => new CheckedJob(
+            runner.Job.Name,
+            runner.KeyName,
+            runner.Schedule,
+            runner.TimeZone
+        ));
         var hints = jobs.Length + WorkersPage.Of(member).Kinds == 0 ? [] : member.Cluster!.Hints;
         var waits = hints
             .Where(hint => hint.Kind is SwimHintKind.JobWaits or SwimHintKind.WorkerTrouble)

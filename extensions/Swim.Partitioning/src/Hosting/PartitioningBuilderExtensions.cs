@@ -47,14 +47,12 @@ public static class PartitioningBuilderExtensions
             return builder;
         }
 
-        services.AddKeyedSingleton(
-            name,
-            (provider, _) =>
-                new ClusterOwnership(
-                    provider.GetOwnCluster(name),
-                    provider.GetRequiredService<IOptionsMonitor<OwnershipOptions>>().Get(name),
-                    provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name).ServiceTags
-                )
+        services.AddKeyedSingleton(name, (provider, _) =>
+            new ClusterOwnership(
+                provider.GetOwnCluster(name),
+                provider.GetRequiredService<IOptionsMonitor<OwnershipOptions>>().Get(name),
+                provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name).ServiceTags
+            )
         );
         services.AddKeyedSingleton<IOwnership>(name, (provider, _) => Ownership(provider, name));
         services.AddSingleton<IHostedService>(provider => new OwnershipService(Ownership(provider, name)));
@@ -195,22 +193,17 @@ public static class PartitioningBuilderExtensions
         Bounds.Require(options.Schedule is null, nameof(options.Schedule), "must not be set for a leader");
         var own = options.Checked();
 
-        builder.Services.AddKeyedSingleton(
-            name,
-            (provider, _) =>
-                new ClusterLeader(
-                    own.SettleTime / 2,
-                    provider.GetMemberContext(builder.Name),
-                    provider.GetService<ILogger<IClusterLeader>>() ?? NullLogger<IClusterLeader>.Instance
-                )
+        builder.Services.AddKeyedSingleton(name, (provider, _) =>
+            new ClusterLeader(
+                own.SettleTime / 2,
+                provider.GetMemberContext(builder.Name),
+                provider.GetService<ILogger<IClusterLeader>>() ?? NullLogger<IClusterLeader>.Instance
+            )
         );
         builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
         builder.Services.TryAddSingleton<IClusterLeader>(Leader);
-        AddRunner<IClusterLeader>(
-            builder,
-            JobIdentity.OfLeader(name),
-            own,
-            provider => Leader(provider).RunAsync
+        AddRunner<IClusterLeader>(builder, JobIdentity.OfLeader(name), own, provider =>
+            Leader(provider).RunAsync
         );
         return builder;
 

@@ -99,10 +99,8 @@ public static class SwimKeyedWorkerExtensions
             }
 
             Task InScopeAsync(Func<IServiceProvider, Task> work) =>
-                ApplicationCode.RunInScopeAsync(
-                    services,
-                    work,
-                    (exception, _) => WorkerLog.NotDisposed(queued, exception, own.Name!)
+                ApplicationCode.RunInScopeAsync(services, work, (exception, _) =>
+                    WorkerLog.NotDisposed(queued, exception, own.Name!)
                 );
         }
     }

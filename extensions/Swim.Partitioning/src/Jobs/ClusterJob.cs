@@ -88,17 +88,15 @@ public static class ClusterJob
 
     /// <summary>Returns the runs, with the outcome Unknown for each unfinished run whose member is no longer active.</summary>
     internal static JobRunRecord[] AsSeenIn(SwimSnapshot<NodeIdentity> snapshot, JobRunRecord[] runs) =>
-        Array.ConvertAll(
-            runs,
-            run =>
-                run.Outcome == JobOutcome.Running
-                && snapshot.StandingOf(run.Member) != Standing.Active
-                && run.Member != snapshot.Identity
-                    ? run with
-                    {
-                        Outcome = JobOutcome.Unknown,
-                    }
-                    : run
+        Array.ConvertAll(runs, run =>
+            run.Outcome == JobOutcome.Running
+            && snapshot.StandingOf(run.Member) != Standing.Active
+            && run.Member != snapshot.Identity
+                ? run with
+                {
+                    Outcome = JobOutcome.Unknown,
+                }
+                : run
         );
 
     /// <summary>

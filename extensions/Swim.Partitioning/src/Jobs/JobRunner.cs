@@ -301,15 +301,12 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private void TrackWrite(Task writing, Action<Exception?>? written)
     {
         _writes++;
-        Effects.When(
-            writing,
-            failure =>
-            {
-                _writes--;
-                written?.Invoke(failure);
-                EndIfDone();
-            }
-        );
+        Effects.When(writing, failure =>
+        {
+            _writes--;
+            written?.Invoke(failure);
+            EndIfDone();
+        });
     }
 
     protected override void Close()

@@ -33,9 +33,8 @@ internal sealed class LoneStartWarning(IMemberContext member)
 
         // No network policy lies between the processes of one machine.
         var own = view.Snapshot!.Identity.EndPoint.Address;
-        var remote = Array.FindAll(
-            view.Seeds.Present,
-            seed => !IPAddress.IsLoopback(seed.EndPoint.Address) && !seed.EndPoint.Address.Equals(own)
+        var remote = Array.FindAll(view.Seeds.Present, seed =>
+            !IPAddress.IsLoopback(seed.EndPoint.Address) && !seed.EndPoint.Address.Equals(own)
         );
         var (seeds, advice) = remote is []
             ? (view.Seeds.LeadingBack, AffinityAdvice)

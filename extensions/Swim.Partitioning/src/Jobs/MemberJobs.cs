@@ -80,12 +80,10 @@ internal sealed class MemberJobs(IMemberContext member)
     /// <summary>Answers a request of this member or of another, with null if this member does not have the job.</summary>
     public void Answer(RunNowRequest request, Action<RunNowReply?> answered)
     {
-        var runner = Array.Find(
-            Runners,
-            one =>
-                !one.Job.IsLeader
-                && one.Job.Name == request.Name
-                && (request.Kind ?? one.Job.Kind) == one.Job.Kind
+        var runner = Array.Find(Runners, one =>
+            !one.Job.IsLeader
+            && one.Job.Name == request.Name
+            && (request.Kind ?? one.Job.Kind) == one.Job.Kind
         );
 
         if (runner is null)

@@ -162,9 +162,8 @@ internal sealed class KeptLease(LeaseSettings settings, LeaseState<NodeIdentity>
     {
         var others = Array.FindAll(staying, peer => peer.Member != _state.Self);
         return others.Length > 0
-            && !Array.Exists(
-                others,
-                peer => ReferenceEquals(peer.Grant?.Value.Renewal.News.Progress, _state.Progress)
+            && !Array.Exists(others, peer =>
+                ReferenceEquals(peer.Grant?.Value.Renewal.News.Progress, _state.Progress)
             );
     }
 

@@ -189,9 +189,8 @@ internal sealed class LeaseReservations(IExtensionEffects effects, FounderInquir
     private void Publish()
     {
         _isPublishPending = false;
-        var all = _reservations.Keys.Aggregate(
-            WitnessReservations.None,
-            (reservations, lease) => reservations.With(lease.Reservation)
+        var all = _reservations.Keys.Aggregate(WitnessReservations.None, (reservations, lease) =>
+            reservations.With(lease.Reservation)
         );
         _witness.Store(new OwnReservations(all, ++_version));
     }

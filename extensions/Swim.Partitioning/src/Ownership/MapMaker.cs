@@ -22,9 +22,8 @@ internal sealed class MapMaker(OwnershipOptions options)
         }
 
         _members = members;
-        var placed = Array.ConvertAll(
-            members,
-            member => PlacedMember.Create(member.PlacedAs, member.Weight, member.Zone)
+        var placed = Array.ConvertAll(members, member =>
+            PlacedMember.Create(member.PlacedAs, member.Weight, member.Zone)
         );
 
         return new OwnershipMap(

@@ -25,9 +25,8 @@ internal sealed class OwnershipPage : IDashboardPage
 
     private static readonly TableLayout<MemberSlots> Shares = new TableLayout<MemberSlots>()
         .Member("member", "Member", one => one.Member)
-        .Column(
-            new("share", "Share of the keys", PageColumnKind.Share),
-            one => (double)one.Count / Slots.Count
+        .Column(new("share", "Share of the keys", PageColumnKind.Share), one =>
+            (double)one.Count / Slots.Count
         );
 
     private static readonly TableLayout<IGrouping<string, PageMember>> Maps = new TableLayout<

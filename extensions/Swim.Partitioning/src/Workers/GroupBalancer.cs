@@ -59,9 +59,8 @@ internal sealed class GroupBalancer(WorkerWorld world, KeyGroup[] groups)
             .Where(group => group.IsHere)
             .SelectMany(group => group.Lease.Staying)
             .ToHashSet();
-        var members = Array.FindAll(
-            groups[0].Lease.Candidates,
-            member => staying.Contains(member) && _arrivals.HasArrivedBy(member, arrivedBy)
+        var members = Array.FindAll(groups[0].Lease.Candidates, member =>
+            staying.Contains(member) && _arrivals.HasArrivedBy(member, arrivedBy)
         );
         var moving = 0;
 

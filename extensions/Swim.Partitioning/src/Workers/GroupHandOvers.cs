@@ -61,9 +61,8 @@ internal sealed class GroupHandOvers(WorkerWorld world, KeyGroup[] groups, Group
             return;
         }
 
-        var takers = Array.FindAll(
-            group.Lease.Staying,
-            member => !history.GaveUp.Contains(member) && group.Lease.MayMoveTo(member)
+        var takers = Array.FindAll(group.Lease.Staying, member =>
+            !history.GaveUp.Contains(member) && group.Lease.MayMoveTo(member)
         );
 
         if (takers.Length > 0 && group.TryLeaveFor(balancer.Lightest(group, takers)))

@@ -47,9 +47,8 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     /// A worker that keeps failing and waits for its next start; null if there is none. A running worker does not count, because it may recover.
     /// </summary>
     public KeyNote? Exhausted =>
-        Array.Find(
-            Failing,
-            note => note.Failures >= Options.HandOverAfterFailures && _workers[note.Key].Run is null
+        Array.Find(Failing, note =>
+            note.Failures >= Options.HandOverAfterFailures && _workers[note.Key].Run is null
         );
 
     /// <summary>The number of workers that have returned.</summary>

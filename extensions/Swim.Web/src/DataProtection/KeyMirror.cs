@@ -61,15 +61,11 @@ internal sealed class KeyMirror(IExtensionEffects effects, KeyRingReplica replic
         Pool.Complete(_firstCopy);
     }
 
-    private void WatchRing() =>
-        Effects.When(
-            replica.Changed,
-            _ =>
-            {
-                WatchRing();
-                Proceed();
-            }
-        );
+    private void WatchRing() => Effects.When(replica.Changed, _ =>
+        {
+            WatchRing();
+            Proceed();
+        });
 
     private void Proceed()
     {

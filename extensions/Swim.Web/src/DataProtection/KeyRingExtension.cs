@@ -243,15 +243,11 @@ internal sealed class KeyRingExtension(
         }
     }
 
-    private void WatchRing() =>
-        Effects.When(
-            store.Replica.Changed,
-            _ =>
-            {
-                WatchRing();
-                Proceed();
-            }
-        );
+    private void WatchRing() => Effects.When(store.Replica.Changed, _ =>
+        {
+            WatchRing();
+            Proceed();
+        });
 
     private void SyncPeriodically()
     {

@@ -32,9 +32,8 @@ internal static class KeyRingRegistration
         services.AddLogging();
         services.AddSingleton(provider => new KeyRingParts(provider, cluster, directory));
         services.TryAddSingleton(_ => DefaultFolder.Find());
-        services.AddKeyedSingleton<StartupCheck>(
-            cluster,
-            (provider, _) => Parts(provider).Checks.FindOtherDeployment
+        services.AddKeyedSingleton<StartupCheck>(cluster, (provider, _) =>
+            Parts(provider).Checks.FindOtherDeployment
         );
         services.AddSingleton(CreateRing);
         var dropsProvider = HasOwnProtectionProvider(services);

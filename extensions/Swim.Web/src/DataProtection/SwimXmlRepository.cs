@@ -18,8 +18,7 @@ internal sealed class SwimXmlRepository(KeyRingStore store, KeyRingWaits waits) 
     public void StoreElement(XElement element, string friendlyName)
     {
         ArgumentNullException.ThrowIfNull(element);
-        var entry =
-            KeyRingEntry.From(element)
+        var entry = KeyRingEntry.From(element)
             ?? throw new ArgumentException(
                 $"The element must have its id and dates, and at most {KeyRingEntry.MaxLength} characters and {KeyRingEntry.MaxDepth} levels.",
                 nameof(element)

@@ -72,11 +72,8 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     public void End() => _wait.End();
 
     private void AskForLeavers(NodeIdentity peer, LeaverPlace after) =>
-        effects.Call(
-            peer,
-            PresenceCodec.Write(new LeaverRequest(after)),
-            MaxStall,
-            end => OnReply(peer, end)
+        effects.Call(peer, PresenceCodec.Write(new LeaverRequest(after)), MaxStall, end =>
+            OnReply(peer, end)
         );
 
     /// <summary>

@@ -135,17 +135,11 @@ internal sealed partial class LimitTelemetry
 
         public Instruments(Meter meter)
         {
-            Observe(
-                "granted",
-                "{request}",
-                "Requests that a rate limit has granted here.",
-                one => one.Limit.Granted
+            Observe("granted", "{request}", "Requests that a rate limit has granted here.", one =>
+                one.Limit.Granted
             );
-            Observe(
-                "refused",
-                "{request}",
-                "Requests that a rate limit has refused here.",
-                one => one.Limit.Refused
+            Observe("refused", "{request}", "Requests that a rate limit has refused here.", one =>
+                one.Limit.Refused
             );
             Observe(
                 "shared",

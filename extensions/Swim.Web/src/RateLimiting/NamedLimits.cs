@@ -47,9 +47,8 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
         var logger = services.GetRequiredService<ILogger<SwimRateLimit>>();
         var options = Options.Checked();
         var driver = RateLimitExtension.Attach(member, options, logger);
-        driver.When(
-            member.Started,
-            _ => member.Cluster?.GetPages().GetOrAdd(LimitsPage.PageName, () => new LimitsPage(Report))
+        driver.When(member.Started, _ =>
+            member.Cluster?.GetPages().GetOrAdd(LimitsPage.PageName, () => new LimitsPage(Report))
         );
         return new NamedLimits(driver, options, services.GetRequiredService<IHttpContextAccessor>(), logger)
         {

@@ -40,11 +40,8 @@ internal sealed class RateLimitExtension : Extension
         _counts = new OwnedCounts(_maxKeys, table => _telemetry.Forgot(table, _maxKeys));
         _endedHolders = new EndedHolders(effects, _counts);
         Client = new PermitClient(effects, _roster, _counts, options, _telemetry);
-        _handover = new CountHandover(
-            effects,
-            _roster,
-            _counts,
-            () => Client.Reports.Flush(haveKeysMoved: true)
+        _handover = new CountHandover(effects, _roster, _counts, () =>
+            Client.Reports.Flush(haveKeysMoved: true)
         );
     }
 

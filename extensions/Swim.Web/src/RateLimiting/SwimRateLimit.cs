@@ -146,10 +146,11 @@ public sealed class SwimRateLimit
         TKey partitionKey,
         Func<TKey, LimiterOptions> optionsOf
     ) =>
-        RateLimitPartition.Get(
-            partitionKey,
-            key => new PartitionLimiter(_source, TextOf(key), optionsOf(key))
-        );
+        RateLimitPartition.Get(partitionKey, key => new PartitionLimiter(
+            _source,
+            TextOf(key),
+            optionsOf(key)
+        ));
 
     private string TextOf<TKey>(TKey key)
     {

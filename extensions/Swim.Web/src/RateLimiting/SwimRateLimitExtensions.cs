@@ -122,9 +122,8 @@ public static class SwimRateLimitExtensions
         var configured = new TOptions();
         configureOptions(configured);
         var limiter = check(configured);
-        return options.AddPolicy(
-            policyName,
-            context => context.GetSwimRateLimit(policyName).Partition("", _ => limiter)
+        return options.AddPolicy(policyName, context =>
+            context.GetSwimRateLimit(policyName).Partition("", _ => limiter)
         );
     }
 }

@@ -193,22 +193,18 @@ internal static class HubFrameCodec
     }
 
     private static void WriteForms(ref FieldWriter writer, SerializedMessage[] forms) =>
-        writer.WriteList<uint, SerializedMessage>(
-            forms,
-            static (ref writer, form) =>
-            {
-                writer.WriteUtf16(form.ProtocolName);
-                WriteBytes(ref writer, form.Serialized.Span);
-            }
-        );
+        writer.WriteList<uint, SerializedMessage>(forms, static (ref writer, form) =>
+        {
+            writer.WriteUtf16(form.ProtocolName);
+            WriteBytes(ref writer, form.Serialized.Span);
+        });
 
     private static string[] ReadTexts(ref FieldReader reader) =>
         reader.ReadItems(reader.ReadCount<uint>(sizeof(int)), static (ref reader) => reader.ReadUtf16());
 
     private static ulong[] ReadNumbers(ref FieldReader reader) =>
-        reader.ReadItems(
-            reader.ReadCount<uint>(sizeof(ulong)),
-            static (ref reader) => reader.ReadNumber<ulong>()
+        reader.ReadItems(reader.ReadCount<uint>(sizeof(ulong)), static (ref reader) =>
+            reader.ReadNumber<ulong>()
         );
 
     /// <summary>Returns a slice of the frame, to avoid a copy of each message.</summary>

@@ -57,10 +57,8 @@ internal sealed class HubReceiver(
                 Update(finder.Find(message.Sender), part, static (table, one) => table.Apply(one));
                 break;
             case Confirmation confirmation:
-                Update(
-                    finder.Add(message.Sender),
-                    confirmation.Version,
-                    static (table, one) => table.Require(one)
+                Update(finder.Add(message.Sender), confirmation.Version, static (table, one) =>
+                    table.Require(one)
                 );
                 message.Reply(ReadOnlyMemory<byte>.Empty);
                 break;

@@ -76,9 +76,8 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
             BeginNextStep();
         }
 
-        _unmet = Array.FindAll(
-            _unmet,
-            peer => !peer.Routes.IsKnown && !peer.Outage.IsActive && finder.Find(peer.Identity) == peer
+        _unmet = Array.FindAll(_unmet, peer =>
+            !peer.Routes.IsKnown && !peer.Outage.IsActive && finder.Find(peer.Identity) == peer
         );
         _mayBeUnknown =
             effects.View is { HasChannels: true, Phase: < MemberPhase.Left }

@@ -40,9 +40,8 @@ internal sealed class MappedHubs(IExtensionEffects effects, HubExtension backpla
             services.Replace(
                 ServiceDescriptor.Singleton(typeof(HubConnectionHandler<>), typeof(MappedHubHandler<>))
             );
-            services.AddExtension(
-                cluster,
-                (provider, _) => Attach(provider.GetRequiredService<HubBackplane>())
+            services.AddExtension(cluster, (provider, _) =>
+                Attach(provider.GetRequiredService<HubBackplane>())
             );
         }
     }

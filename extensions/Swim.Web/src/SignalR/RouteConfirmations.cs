@@ -87,12 +87,10 @@ internal sealed class RouteConfirmations(IExtensionEffects effects, HubPeers pee
     }
 
     private HubPeer[] Lagging(ulong version) =>
-        Array.FindAll(
-            peers.All,
-            peer =>
-                !peer.Outage.IsActive
-                && peer.Dismissal is not { HasTakenEffect: true }
-                && !peer.Rounds.HasConfirmed(version)
+        Array.FindAll(peers.All, peer =>
+            !peer.Outage.IsActive
+            && peer.Dismissal is not { HasTakenEffect: true }
+            && !peer.Rounds.HasConfirmed(version)
         );
 
     private void Review(HubPeer peer)

@@ -96,8 +96,7 @@ internal sealed class ForwardedFeatures(
         }
 
         // The absence of a feature can grant a right, so a request whose feature is lost must fail.
-        this[key] =
-            (content is null ? null : CarriedFeatures.Copy(key, content, own))
+        this[key] = (content is null ? null : CarriedFeatures.Copy(key, content, own))
             ?? throw new InvalidOperationException(
                 $"The feature {key} of the client's connection cannot be copied to a forwarded request. Give it only fields with simple values, or store such values in the connection's Items."
             );

@@ -71,13 +71,11 @@ internal sealed partial class ForwardingTelemetry
     {
         _logger = member.CreateLogger(loggers.CreateLogger("Swim.Yarp"));
         _instruments = member.Meter.GetOrAdd(meter => new Instruments(meter));
-        _outcomes = Array.ConvertAll(
-            Outcomes,
-            word => member.Meter.Tags([new("swim.forwarding.outcome", word)])
+        _outcomes = Array.ConvertAll(Outcomes, word =>
+            member.Meter.Tags([new("swim.forwarding.outcome", word)])
         );
-        _reasons = Array.ConvertAll(
-            Reasons,
-            word => member.Meter.Tags([new("swim.forwarding.reason", word)])
+        _reasons = Array.ConvertAll(Reasons, word =>
+            member.Meter.Tags([new("swim.forwarding.reason", word)])
         );
     }
 

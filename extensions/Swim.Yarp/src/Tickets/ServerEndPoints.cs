@@ -16,9 +16,8 @@ internal sealed record ServerEndPoints(IPEndPoint[] Listeners, IPAddress Member)
     {
         var isMapped = arrival.Address.IsIPv4MappedToIPv6;
         var address = isMapped ? arrival.Address.MapToIPv4() : arrival.Address;
-        var position = Array.FindIndex(
-            Listeners,
-            own => own.Port == arrival.Port && (IsAny(own.Address) || own.Address.Equals(address))
+        var position = Array.FindIndex(Listeners, own =>
+            own.Port == arrival.Port && (IsAny(own.Address) || own.Address.Equals(address))
         );
 
         if (position < 0 || ListenerFor(position, other) is not { Port: > 0 } listener)

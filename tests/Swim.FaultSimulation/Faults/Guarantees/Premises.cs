@@ -27,9 +27,8 @@ internal static class Premises
         return faults
             .Select(one => BrokenByOne(one, faults))
             .Concat(ofPairs)
-            .Aggregate(
-                LongestStretch(cuts) > LongestPartition ? ShortPartitions : None,
-                (all, one) => all | one
+            .Aggregate(LongestStretch(cuts) > LongestPartition ? ShortPartitions : None, (all, one) =>
+                all | one
             );
     }
 

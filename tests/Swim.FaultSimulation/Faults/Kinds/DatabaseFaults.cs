@@ -30,11 +30,8 @@ internal static class DatabaseFaults
         Durations.Long,
         Exhaust
     );
-    public static readonly FaultKind Failover = new(
-        "database failover",
-        Harm.None,
-        Durations.Moment,
-        fault => Of(fault).FailOver(lostSeconds: 0.9)
+    public static readonly FaultKind Failover = new("database failover", Harm.None, Durations.Moment, fault =>
+        Of(fault).FailOver(lostSeconds: 0.9)
     );
     public static readonly FaultKind Restored = new(
         "database restored from a backup",

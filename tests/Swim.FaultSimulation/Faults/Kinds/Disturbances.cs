@@ -24,13 +24,11 @@ internal static class Disturbances
         fault => fault.Keep(() => fault.Cluster.MaxPacketBytes = TunnelBytes)
     );
     public static readonly FaultKind DroppedUdp = OfUdp("dropped UDP", machine => machine.DropsUdp = true);
-    public static readonly FaultKind RejectedUdp = OfUdp(
-        "rejected UDP",
-        machine => machine.RejectsUdp = true
+    public static readonly FaultKind RejectedUdp = OfUdp("rejected UDP", machine =>
+        machine.RejectsUdp = true
     );
-    public static readonly FaultKind ForwardedTcp = OfUdp(
-        "port that forwards only TCP",
-        machine => machine.ForwardsOnlyTcp = true
+    public static readonly FaultKind ForwardedTcp = OfUdp("port that forwards only TCP", machine =>
+        machine.ForwardsOnlyTcp = true
     );
 
     public static readonly FaultKind[] All =

@@ -57,9 +57,8 @@ internal static class LifecycleFaults
         // A leaving member asks 16 others first, so the cluster grows to sizes below and above 16.
         for (var count = fault.Random.Draw([8, 12, 24]) - fault.Fleet.Serving.Count; count > 0; count--)
         {
-            fault.Cluster.After(
-                fault.Random.Draw([0, 1]) * fault.Random.NextDouble(),
-                () => fault.Fleet.Add()
+            fault.Cluster.After(fault.Random.Draw([0, 1]) * fault.Random.NextDouble(), () =>
+                fault.Fleet.Add()
             );
         }
 
@@ -74,9 +73,8 @@ internal static class LifecycleFaults
 
         foreach (var process in all.Skip(size))
         {
-            fault.Cluster.After(
-                spread * fault.Random.NextDouble(),
-                () => ProcessFaults.StopInOrder(fault, process)
+            fault.Cluster.After(spread * fault.Random.NextDouble(), () =>
+                ProcessFaults.StopInOrder(fault, process)
             );
         }
     }
@@ -102,9 +100,8 @@ internal static class LifecycleFaults
     private static void StopEarly(InjectedFault fault)
     {
         var process = fault.Fleet.Add();
-        fault.Cluster.After(
-            0.04 * fault.Random.NextDouble(),
-            () => ProcessFaults.StopInOrder(fault, process)
+        fault.Cluster.After(0.04 * fault.Random.NextDouble(), () =>
+            ProcessFaults.StopInOrder(fault, process)
         );
     }
 

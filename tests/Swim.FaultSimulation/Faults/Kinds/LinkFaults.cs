@@ -26,11 +26,8 @@ internal static class LinkFaults
         SplitWithBridge
     );
     public static readonly FaultKind OneLink = new("broken link", Harm.Silence, Durations.Any, CutOneLink);
-    public static readonly FaultKind Blackout = new(
-        "blackout",
-        Harm.Silence,
-        Durations.Any,
-        fault => Cut(fault, (_, _) => true)
+    public static readonly FaultKind Blackout = new("blackout", Harm.Silence, Durations.Any, fault =>
+        Cut(fault, (_, _) => true)
     );
     public static readonly FaultKind Loss = new(
         "packet loss",

@@ -105,13 +105,11 @@ public sealed class CheckupTests : ChannelTest
         Array.ForEach(all, one => one.Messages.AddPublication(Topic));
 
         Cluster.Run(400);
-        Assert.All(
-            all,
-            one =>
-                Assert.Equal(
-                    (SwimHintKind.TcpBlocked, all[2].EndPoint),
-                    Assert.Single(one.Hints.Select(hint => (hint.Kind, hint.Member)))
-                )
+        Assert.All(all, one =>
+            Assert.Equal(
+                (SwimHintKind.TcpBlocked, all[2].EndPoint),
+                Assert.Single(one.Hints.Select(hint => (hint.Kind, hint.Member)))
+            )
         );
 
         all[2].RejectsTcp = false;

@@ -44,13 +44,11 @@ public sealed class OutageTests
         var told = all[..7]
             .SelectMany(one => one.Process.Events)
             .ToLookup(next => next.Identity == all[7].Identity, next => next.Kind);
-        Assert.DoesNotContain(
-            told[false],
-            kind => kind is SwimEventKind.MemberDown or SwimEventKind.Rejoined
+        Assert.DoesNotContain(told[false], kind =>
+            kind is SwimEventKind.MemberDown or SwimEventKind.Rejoined
         );
-        Assert.Contains(
-            told[true],
-            kind => kind is SwimEventKind.MemberSuspected or SwimEventKind.LinkImpaired
+        Assert.Contains(told[true], kind =>
+            kind is SwimEventKind.MemberSuspected or SwimEventKind.LinkImpaired
         );
     }
 
@@ -242,9 +240,8 @@ public sealed class OutageTests
         Array.ForEach(all, one => one.HasRoute = true);
         _cluster.Run(30);
         Assert.All(all, one => Assert.Empty(one.Hints));
-        Assert.DoesNotContain(
-            all.SelectMany(one => one.Process.Events),
-            next => next.Kind == SwimEventKind.MemberDown
+        Assert.DoesNotContain(all.SelectMany(one => one.Process.Events), next =>
+            next.Kind == SwimEventKind.MemberDown
         );
     }
 
@@ -272,14 +269,12 @@ public sealed class OutageTests
         _cluster.Run(300);
         var probes = one.Member.Telemetry.RecentProbes();
         Assert.Equal(128, probes.Length);
-        Assert.All(
-            probes,
-            (probe, index) =>
-                Assert.InRange(
-                    _cluster.Seconds - (probe.StartedAt - Midnight).TotalSeconds,
-                    127 - index,
-                    129 - index
-                )
+        Assert.All(probes, (probe, index) =>
+            Assert.InRange(
+                _cluster.Seconds - (probe.StartedAt - Midnight).TotalSeconds,
+                127 - index,
+                129 - index
+            )
         );
         Assert.All(probes, probe => Assert.InRange(probe.RoundTrip!.Value.TotalMilliseconds, 0.2, 1));
     }

@@ -16,10 +16,8 @@ public sealed class RelapseTests
     )
     {
         var spare = new OwnAddress(IPAddress.Parse("198.51.100.7"), link);
-        var one = _cluster.Form(
-            2,
-            prepare: at =>
-                at.Addresses = [new(at.EndPoint.Address, "eth0"), .. wasThere ? new[] { spare } : []]
+        var one = _cluster.Form(2, prepare: at =>
+            at.Addresses = [new(at.EndPoint.Address, "eth0"), .. wasThere ? new[] { spare } : []]
         )[1];
         var usual = one.Addresses;
         for (var loss = 0; loss < 2; loss++, _cluster.Run(60))

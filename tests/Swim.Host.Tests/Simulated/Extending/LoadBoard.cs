@@ -44,9 +44,8 @@ internal sealed class LoadBoard : Extension
     public static ExtensionDriver<LoadBoard> AttachWithPage(IMemberContext member, Func<byte> ownLoad)
     {
         var driver = Attach(member, ownLoad);
-        driver.When(
-            member.Started,
-            _ => member.Cluster?.GetPages().GetOrAdd("load", () => new LoadPage(ownLoad))
+        driver.When(member.Started, _ =>
+            member.Cluster?.GetPages().GetOrAdd("load", () => new LoadPage(ownLoad))
         );
         return driver;
     }

@@ -18,9 +18,8 @@ public sealed class JoinHandoverTests
         _cluster.Run(0.005);
         var third = _cluster.Start(Defaults, second);
         _cluster.Happened = () =>
-            Assert.All(
-                _cluster.Running.Where(one => one.Process.IsReady),
-                one => Assert.Equal(600, one.Member.Snapshot.States.Count())
+            Assert.All(_cluster.Running.Where(one => one.Process.IsReady), one =>
+                Assert.Equal(600, one.Member.Snapshot.States.Count())
             );
 
         _cluster.Within(2, () => second.Process.IsReady && third.Process.IsReady);
@@ -72,9 +71,8 @@ public sealed class JoinHandoverTests
             .ForEach(key => first.SetState($"{key}", new byte[_cluster.Draw([1, 300, 1024])]));
         _cluster.Run(30);
         _cluster.Happened = () =>
-            Assert.All(
-                _cluster.Running.Where(one => one.Process.IsReady),
-                one => Assert.Equal(100, one.Member.Snapshot.StateCount)
+            Assert.All(_cluster.Running.Where(one => one.Process.IsReady), one =>
+                Assert.Equal(100, one.Member.Snapshot.StateCount)
             );
 
         for (var count = 0; count < 6; count++)
@@ -112,10 +110,7 @@ public sealed class JoinHandoverTests
     public void R17_7_a_member_gives_a_long_value_that_no_path_carries_up_after_AloneAfter_and_names_it()
     {
         // These datagrams are too short for the pieces of a value.
-        var options = Defaults with
-        {
-            Config = Defaults.Config with { MaxPacketSize = 200 },
-        };
+        var options = Defaults with { Config = Defaults.Config with { MaxPacketSize = 200 } };
         var first = _cluster.Start(options);
         first.SetState("key", new byte[2000]);
         first.RejectsTcp = true;

@@ -29,34 +29,31 @@ public sealed class JoinWithoutStreamTests
     [InlineData(false)]
     [InlineData(true)]
     public void R17_7_a_value_that_almost_fills_a_datagram_does_not_hold_up_a_join(bool isOff) =>
-        Assert.All(
-            Enumerable.Range(0, 30),
-            seed =>
+        Assert.All(Enumerable.Range(0, 30), seed =>
+        {
+            var cluster = new VirtualCluster(seed);
+            var options = Defaults with
             {
-                var cluster = new VirtualCluster(seed);
-                var options = Defaults with
-                {
-                    Keys = [cluster.DrawKey()],
-                    Streams = !isOff,
-                    Name = new('n', 60),
-                    Tags = new Dictionary<string, string> { ["a"] = new('x', 500) },
-                };
-                cluster.Network.HasStreams = false;
-                var old = cluster.Form(2, options);
-                Enumerable.Range(0, 30).ToList().ForEach(key => old[0].SetState($"k{key}", 0));
-                old[0].SetState($"long{seed}", new byte[1000]);
-                cluster.Run(5);
-                Enumerable
-                    .Range(1, 50)
-                    .ToList()
-                    .ForEach(at => cluster.After(at * 0.4, () => old[at % 2].SetState($"k{at}", 1)));
+                Keys = [cluster.DrawKey()],
+                Streams = !isOff,
+                Name = new('n', 60),
+                Tags = new Dictionary<string, string> { ["a"] = new('x', 500) },
+            };
+            cluster.Network.HasStreams = false;
+            var old = cluster.Form(2, options);
+            Enumerable.Range(0, 30).ToList().ForEach(key => old[0].SetState($"k{key}", 0));
+            old[0].SetState($"long{seed}", new byte[1000]);
+            cluster.Run(5);
+            Enumerable
+                .Range(1, 50)
+                .ToList()
+                .ForEach(at => cluster.After(at * 0.4, () => old[at % 2].SetState($"k{at}", 1)));
 
-                var next = cluster.Start(options, old);
+            var next = cluster.Start(options, old);
 
-                cluster.Within(10, () => next.Process.IsReady);
-                Assert.True(next.Member.Snapshot.TryGetState($"long{seed}", out _));
-            }
-        );
+            cluster.Within(10, () => next.Process.IsReady);
+            Assert.True(next.Member.Snapshot.TryGetState($"long{seed}", out _));
+        });
 
     [Fact]
     public void R17_7_a_value_arrives_whole_although_it_grows_faster_than_its_pieces_travel()

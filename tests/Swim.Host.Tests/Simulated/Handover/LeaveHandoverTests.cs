@@ -60,9 +60,8 @@ public sealed class LeaveHandoverTests
     {
         _cluster.ChecksSteps = false;
         var all = _cluster.Form(40);
-        Array.ForEach(
-            all[2..],
-            one => _cluster.After(0.03 * _cluster.Random.NextDouble(), one.Process.DisposeNode)
+        Array.ForEach(all[2..], one =>
+            _cluster.After(0.03 * _cluster.Random.NextDouble(), one.Process.DisposeNode)
         );
 
         _cluster.Within(1, () => _cluster.Running.Length == 2 && _cluster.IsWhole);
@@ -102,9 +101,8 @@ public sealed class LeaveHandoverTests
 
         Assert.InRange(Stop(all), 0, 0.05);
 
-        Assert.All(
-            all,
-            one => Assert.Equal(0, one.Logged(TestLog.DataNotHandedOver) + one.Logged(LeaveUnconfirmed))
+        Assert.All(all, one =>
+            Assert.Equal(0, one.Logged(TestLog.DataNotHandedOver) + one.Logged(LeaveUnconfirmed))
         );
     }
 

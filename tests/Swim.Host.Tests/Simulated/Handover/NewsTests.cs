@@ -105,9 +105,8 @@ public sealed class NewsTests
 
         _cluster.Network.Heal();
 
-        _cluster.Within(
-            1,
-            () => all[0].Sees(all[1], all[2]) && all[0].Member.Snapshot.TryGetState("key", out _)
+        _cluster.Within(1, () =>
+            all[0].Sees(all[1], all[2]) && all[0].Member.Snapshot.TryGetState("key", out _)
         );
     }
 

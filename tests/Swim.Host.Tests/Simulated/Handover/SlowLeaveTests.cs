@@ -122,9 +122,8 @@ public sealed class SlowLeaveTests
 
         _cluster.Within(4, () => !_leaver.IsRunning);
         Assert.Equal((count, 0), (Arrived, Warnings.Count));
-        Assert.All(
-            _stays.Member.Snapshot.States,
-            state => Assert.Equal(ValueOf(bytes), state.Content.ToArray())
+        Assert.All(_stays.Member.Snapshot.States, state =>
+            Assert.Equal(ValueOf(bytes), state.Content.ToArray())
         );
     }
 

@@ -16,9 +16,8 @@ public sealed class IdentityTests
         one.Start();
         _cluster.Run(20);
         Assert.Equal(hasDocker, one.Hint(SwimHintKind.NoAddress) is null);
-        Assert.All(
-            _cluster.Machines[0].Process.Events,
-            told => Assert.Equal(_cluster.Machines[0].Identity, told.Identity)
+        Assert.All(_cluster.Machines[0].Process.Events, told =>
+            Assert.Equal(_cluster.Machines[0].Identity, told.Identity)
         );
 
         (one.Addresses, one.HasRoute) = ([Docker, new(one.EndPoint.Address, "eth0")], true);
@@ -55,12 +54,10 @@ public sealed class IdentityTests
         Assert.InRange(all[0].Process.Errands.Count, 2, 6);
 
         (all[0].Addresses, all[0].EndPoint) = ([next], new(next.Address, 7946));
-        _cluster.Within(
-            8,
-            () =>
-                _cluster.IsWhole
-                && all[1].Member.Snapshot.GetMetadata(all[0].Identity).Name == "web"
-                && all[0].Identity != before
+        _cluster.Within(8, () =>
+            _cluster.IsWhole
+            && all[1].Member.Snapshot.GetMetadata(all[0].Identity).Name == "web"
+            && all[0].Identity != before
         );
         Assert.True(all[1].Member.Snapshot.TryGetMember(before, out var former) && former.HasLeft);
     }
@@ -144,9 +141,8 @@ public sealed class IdentityTests
     )
     {
         var outside = new OwnAddress(IPAddress.Parse("198.51.100.7"), "eth0", IsDefault: true);
-        var one = _cluster.Form(
-            2,
-            prepare: machine => machine.Addresses = [new(machine.EndPoint.Address, "eth1"), outside, Docker]
+        var one = _cluster.Form(2, prepare: machine =>
+            machine.Addresses = [new(machine.EndPoint.Address, "eth1"), outside, Docker]
         )[1];
         var all = one.Addresses!;
         one.HasRoute = false;

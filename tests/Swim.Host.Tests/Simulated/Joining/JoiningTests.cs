@@ -22,9 +22,8 @@ public sealed class JoiningTests
         // R16.13: the refused stream of a round is followed by one request from a new port.
         Assert.InRange(datagrams, asked.Count, 2 * asked.Count);
         var waits = asked.Zip(asked.Skip(1), (earlier, later) => later - earlier);
-        Assert.All(
-            waits,
-            (wait, round) => Assert.InRange(wait / Math.Min(4, Math.Pow(2, round - 1)), 0.49, 1.01)
+        Assert.All(waits, (wait, round) =>
+            Assert.InRange(wait / Math.Min(4, Math.Pow(2, round - 1)), 0.49, 1.01)
         );
         seed.Start();
         _cluster.Within(4.1, () => _cluster.IsWhole);

@@ -294,12 +294,7 @@ public sealed class KeyChangeTests
     }
 
     private VirtualMachine[] Form(int size) =>
-        _cluster.Form(
-            size,
-            Defaults with
-            {
-                KeyRetention = TimeSpan.FromSeconds(100),
-            },
-            one => one.KeyFile = [_old]
+        _cluster.Form(size, Defaults with { KeyRetention = TimeSpan.FromSeconds(100) }, one =>
+            one.KeyFile = [_old]
         );
 }

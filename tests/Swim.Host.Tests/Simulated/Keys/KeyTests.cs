@@ -105,11 +105,9 @@ public sealed class KeyTests
         all[1].Leave();
         _cluster.Run(10);
         all[1].Do(all[1].Member.Rejoin);
-        _cluster.Within(
-            5,
-            () =>
-                all[0].Parts.Keys.Uses is [{ Sending: 2 }]
-                && all[0].Member.Snapshot.GetMetadata(all[1].Identity).Keys == all[1].Keys.Claim
+        _cluster.Within(5, () =>
+            all[0].Parts.Keys.Uses is [{ Sending: 2 }]
+            && all[0].Member.Snapshot.GetMetadata(all[1].Identity).Keys == all[1].Keys.Claim
         );
         Assert.True(AllHave(key));
     }
@@ -218,14 +216,11 @@ public sealed class KeyTests
         for (var at = 0; at < 400; at += 15)
         {
             var brief = _cluster.Add(null, first);
-            _cluster.After(
-                at,
-                () =>
-                {
-                    (brief.KeyFile, brief.DiskSeconds) = ([first.Keys.Accepted[0]], 60);
-                    brief.Start();
-                }
-            );
+            _cluster.After(at, () =>
+            {
+                (brief.KeyFile, brief.DiskSeconds) = ([first.Keys.Accepted[0]], 60);
+                brief.Start();
+            });
             _cluster.After(at + 2, brief.Crash);
         }
 
@@ -352,12 +347,7 @@ public sealed class KeyTests
     private bool AllHave(SwimKey key) => _cluster.Running.All(one => one.HasOnly(key));
 
     private VirtualMachine[] Form(int size) =>
-        _cluster.Form(
-            size,
-            Defaults with
-            {
-                KeyRetention = TimeSpan.FromMinutes(5),
-            },
-            one => one.KeyFile = [_old]
+        _cluster.Form(size, Defaults with { KeyRetention = TimeSpan.FromMinutes(5) }, one =>
+            one.KeyFile = [_old]
         );
 }

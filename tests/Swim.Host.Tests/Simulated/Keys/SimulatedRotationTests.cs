@@ -87,21 +87,17 @@ public sealed class SimulatedRotationTests
             }
 
             cluster.Run(Math.Max(ends, 20));
-            cluster.Within(
-                180,
-                () =>
-                    !first.HasOnly(old)
-                    && cluster.Running.All(one => one.HasOnly(first.Keys.Accepted[0]))
-                    && cluster.IsWhole
+            cluster.Within(180, () =>
+                !first.HasOnly(old)
+                && cluster.Running.All(one => one.HasOnly(first.Keys.Accepted[0]))
+                && cluster.IsWhole
             );
 
             // It is tried until it is not refused.
             void Step(Func<VirtualMachine, IReadOnlyList<SwimKey>> ring) =>
-                cluster.Within(
-                    180,
-                    () =>
-                        cluster.Draw(asked) is var at
-                        && Record.Exception(() => at.Do(() => at.Parts.Keys.Propose(ring(at)))) is null
+                cluster.Within(180, () =>
+                    cluster.Draw(asked) is var at
+                    && Record.Exception(() => at.Do(() => at.Parts.Keys.Propose(ring(at)))) is null
                 );
         }
 

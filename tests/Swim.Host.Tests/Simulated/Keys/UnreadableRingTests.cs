@@ -56,10 +56,8 @@ public sealed class UnreadableRingTests
     {
         var shared = _cluster.DrawKey();
         var extra = _cluster.DrawKey();
-        var all = _cluster.Form(
-            2,
-            Defaults,
-            one => one.KeyFile = one.Number == 1 ? [shared, extra] : [shared]
+        var all = _cluster.Form(2, Defaults, one =>
+            one.KeyFile = one.Number == 1 ? [shared, extra] : [shared]
         );
 
         all[0].SetState(KeyRing.StateKey, KeyRing.Encode([_cluster.DrawKey()], readers: [extra]));

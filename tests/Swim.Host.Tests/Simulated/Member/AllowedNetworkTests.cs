@@ -125,9 +125,8 @@ public sealed class AllowedNetworkTests
 
         Assert.Empty(one.Process.Frames);
         Assert.DoesNotContain(one.Process.Errands, errand => errand is CheckPortsClosed);
-        Assert.All(
-            outsiders,
-            seed => Assert.Contains($"the seed {seed.EndPoint}", one.Hint(SwimHintKind.OutsideNetworks)!.Text)
+        Assert.All(outsiders, seed =>
+            Assert.Contains($"the seed {seed.EndPoint}", one.Hint(SwimHintKind.OutsideNetworks)!.Text)
         );
         Assert.Contains("are outside AllowedNetworks (10.0.0.0/24)", one.Hint(SwimHintKind.NoAnswer)!.Text);
     }

@@ -69,13 +69,11 @@ public sealed class NamesInLogTests
 
         var log = all[0].Process.Log;
         var address = all[0].Identity.EndPoint;
-        Assert.Contains(
-            log.Entries(TestLog.Hint),
-            entry => entry.Message.Contains($"shop-1 ({address})", StringComparison.Ordinal)
+        Assert.Contains(log.Entries(TestLog.Hint), entry =>
+            entry.Message.Contains($"shop-1 ({address})", StringComparison.Ordinal)
         );
-        Assert.Contains(
-            log.Entries(),
-            entry => entry.Message.Contains($"join it at {address}.", StringComparison.Ordinal)
+        Assert.Contains(log.Entries(), entry =>
+            entry.Message.Contains($"join it at {address}.", StringComparison.Ordinal)
         );
     }
 

@@ -69,9 +69,8 @@ public sealed class SurpriseTests
         _cluster.Within(60, () => seed.Hint(SwimHintKind.WrongAddress) is not null);
         seed.ClockError = TimeSpan.FromHours(-1);
         _cluster.Run(300);
-        Assert.Contains(
-            seed.Parts.Diagnosis.Evidence.Read(),
-            piece => piece.Kind == EvidenceKind.SpokeWhileDown && piece.Time < Midnight
+        Assert.Contains(seed.Parts.Diagnosis.Evidence.Read(), piece =>
+            piece.Kind == EvidenceKind.SpokeWhileDown && piece.Time < Midnight
         );
     }
 

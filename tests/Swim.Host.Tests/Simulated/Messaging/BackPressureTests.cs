@@ -150,9 +150,8 @@ public sealed class BackPressureTests : ChannelTest
         subscription.IsReading = false;
         Cluster.Run(3);
         var payload = Payload(1, 3_900_000);
-        Array.ForEach(
-            [.. members[1..], .. members[1..]],
-            member => member.Messages.Send(members[0].Identity, Topic, payload)
+        Array.ForEach([.. members[1..], .. members[1..]], member =>
+            member.Messages.Send(members[0].Identity, Topic, payload)
         );
         Cluster.Run(4);
         subscription.IsReading = true;

@@ -19,9 +19,8 @@ public sealed class DatagramTests : ChannelTest
     public void R20_14_Members_with_Streams_off_call_each_other_at_once_and_never_dial()
     {
         var members = Cluster.Form(2, Defaults with { Streams = false });
-        Array.ForEach(
-            members,
-            one => one.Messages.Subscribe(Topic).Handler = call => call.Reply(call.Payload)
+        Array.ForEach(members, one =>
+            one.Messages.Subscribe(Topic).Handler = call => call.Reply(call.Payload)
         );
         Cluster.Run(2);
 
@@ -181,25 +180,21 @@ public sealed class DatagramTests : ChannelTest
     /// <summary>The moment of the crash decides which of the member's datagrams the machine answers, within its limit on ICMP errors.</summary>
     [Fact]
     public void R20_11_A_crash_at_any_moment_is_known_as_an_end_before_the_member_is_down() =>
-        RandomRuns.Play(
-            1,
-            30,
-            randomSeed =>
-            {
-                var cluster = new VirtualCluster(randomSeed);
-                cluster.Degrade(0);
-                cluster.Network.HasStreams = false;
-                var all = cluster.Form(2 + (randomSeed % 2));
-                all[0].Messages.AddPublication("news");
-                var subscription = all[1].Messages.Subscribe("news");
-                cluster.Run(5 + cluster.Random.NextDouble());
+        RandomRuns.Play(1, 30, randomSeed =>
+        {
+            var cluster = new VirtualCluster(randomSeed);
+            cluster.Degrade(0);
+            cluster.Network.HasStreams = false;
+            var all = cluster.Form(2 + (randomSeed % 2));
+            all[0].Messages.AddPublication("news");
+            var subscription = all[1].Messages.Subscribe("news");
+            cluster.Run(5 + cluster.Random.NextDouble());
 
-                all[0].Crash();
+            all[0].Crash();
 
-                cluster.Within(20, () => subscription.Story == "Vanished");
-                Assert.True(subscription.Read[0].HasSenderEnded);
-            }
-        );
+            cluster.Within(20, () => subscription.Story == "Vanished");
+            Assert.True(subscription.Read[0].HasSenderEnded);
+        });
 
     [Fact]
     public void A_pause_is_no_end_and_loses_nothing()

@@ -44,9 +44,8 @@ public sealed class LimitTests : ChannelTest
                 break;
             case "partition":
                 Cluster.Split(from);
-                Cluster.Within(
-                    120,
-                    () => first.Aborted.Count == MaxCalls && calls.All(call => call.HasEnded)
+                Cluster.Within(120, () =>
+                    first.Aborted.Count == MaxCalls && calls.All(call => call.HasEnded)
                 );
                 Cluster.Network.Heal();
                 Cluster.Within(120, () => from.Sees(to) && to.Sees(from));

@@ -174,10 +174,8 @@ internal sealed class MessageWorkload(FaultRun run) : Workload(run)
     /// <summary>Requires that each channel delivers again, and without a delay.</summary>
     private void RequireDelivery()
     {
-        Assert.All(
-            Serving,
-            service =>
-                Assert.True(service.Topic.IsReady, $"A subscription is not ready at {service.Process}.")
+        Assert.All(Serving, service =>
+            Assert.True(service.Topic.IsReady, $"A subscription is not ready at {service.Process}.")
         );
         var last = Serving.ConvertAll(service =>
             (Sender: service.Identity, Number: Publish(service, size: 4))

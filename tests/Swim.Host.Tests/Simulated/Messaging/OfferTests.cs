@@ -139,9 +139,8 @@ public sealed class OfferTests : ChannelTest
         Assert.Equal(1, members[0].Logged(96));
 
         members[0].Tag();
-        Cluster.Within(
-            5,
-            () => members[1].Member.Snapshot.GetMetadata(members[0].Identity).Offer.SpeaksChannels
+        Cluster.Within(5, () =>
+            members[1].Member.Snapshot.GetMetadata(members[0].Identity).Offer.SpeaksChannels
         );
     }
 

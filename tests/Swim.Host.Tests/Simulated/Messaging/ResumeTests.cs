@@ -44,15 +44,13 @@ public sealed class ResumeTests : ChannelTest
             Cluster.Run(3);
 
             Assert.All(subscriptions, one => Assert.Equal(Numbers(1, round), one.Story));
-            Assert.All(
-                members,
-                member => Assert.Equal((round, 1), (member.Messages.Dials, member.Messages.Sockets.Count))
+            Assert.All(members, member =>
+                Assert.Equal((round, 1), (member.Messages.Dials, member.Messages.Sockets.Count))
             );
 
             // Each closes its own end, because a member whose connection is closed by the other connects again at once.
-            Array.ForEach(
-                members,
-                one => one.Messages.Call(messenger => messenger.Connections.CloseWhere(_ => true))
+            Array.ForEach(members, one =>
+                one.Messages.Call(messenger => messenger.Connections.CloseWhere(_ => true))
             );
             Cluster.Run(1);
         }

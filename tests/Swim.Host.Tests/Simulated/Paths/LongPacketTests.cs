@@ -150,13 +150,10 @@ public sealed class LongPacketTests : PathTest
         }
 
         Assert.All(all, one => Assert.Null(one.Hint(SwimHintKind.LongPacketsLost)));
-        Assert.All(
-            all,
-            one =>
-                Assert.DoesNotContain(
-                    one.Process.Log.Entries(TestLog.Hint),
-                    entry => entry.Message.Contains("MTU")
-                )
+        Assert.All(all, one =>
+            Assert.DoesNotContain(one.Process.Log.Entries(TestLog.Hint), entry =>
+                entry.Message.Contains("MTU")
+            )
         );
         Assert.Equal(fault != "nothing", Frames(StreamPurpose.Trial, all) > 0);
     }

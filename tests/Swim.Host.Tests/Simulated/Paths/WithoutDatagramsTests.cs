@@ -194,9 +194,7 @@ public sealed class WithoutDatagramsTests : PathTest
 
     /// <summary>UDP is blocked at all members, or at the last one.</summary>
     private VirtualMachine[] Form(int size, string how, bool isAtAll, bool hasKeys) =>
-        Cluster.Form(
-            size,
-            OptionsOf(hasKeys),
-            one => BlockUdp(one, isAtAll || one.Number == size ? how : "")
+        Cluster.Form(size, OptionsOf(hasKeys), one =>
+            BlockUdp(one, isAtAll || one.Number == size ? how : "")
         );
 }

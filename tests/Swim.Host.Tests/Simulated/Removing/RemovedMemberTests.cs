@@ -116,9 +116,8 @@ public sealed class RemovedMemberTests
     [Fact]
     public void Two_removals_that_are_written_to_one_key_at_once_both_hold()
     {
-        var all = _cluster.Form(
-            4,
-            prepare: one => one.EndPoint = one.Number == 4 ? IPEndPoint.Parse("10.0.1.2:7946") : one.EndPoint
+        var all = _cluster.Form(4, prepare: one =>
+            one.EndPoint = one.Number == 4 ? IPEndPoint.Parse("10.0.1.2:7946") : one.EndPoint
         );
         Assert.Equal(MemberRemovals.KeyOf(all[2].Identity), MemberRemovals.KeyOf(all[3].Identity));
         Array.ForEach(all[2..], one => one.Crash());

@@ -36,9 +36,8 @@ public sealed class FullStateTests
         _cluster.Run(120);
 
         Assert.InRange(all.Sum(one => one.Process.Frames.Count) - frames, 1, 60);
-        Assert.All(
-            all,
-            one => Assert.Contains(one.Hints, hint => hint.Text.Contains("drops further values"))
+        Assert.All(all, one =>
+            Assert.Contains(one.Hints, hint => hint.Text.Contains("drops further values"))
         );
 
         foreach (var key in all.SelectMany(KeysOf).Distinct().Take(Room + 5).ToList())

@@ -209,9 +209,8 @@ public sealed class RemovalTests
         all[2].Do(() => all[2].Member.Start([]));
         Remove(all[1], "1");
         _cluster.Run(120);
-        Assert.Single(
-            all[1].Process.Items,
-            item => QueryFormat.Decode(item.Content)?.Name == RemovalsFormat.Forget
+        Assert.Single(all[1].Process.Items, item =>
+            QueryFormat.Decode(item.Content)?.Name == RemovalsFormat.Forget
         );
     }
 

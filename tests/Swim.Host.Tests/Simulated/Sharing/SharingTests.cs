@@ -118,9 +118,8 @@ public sealed class SharingTests
         var answers = all[2].Ask("echo", 300, payload: "x"u8.ToArray());
         _cluster.Run(2);
         Assert.Equal("1 2 3 4 end", Who(answers));
-        Assert.All(
-            answers[..4],
-            answer => Assert.Equal(($"x {all[2].Identity}", 1), (answer!.Text, answer.Elapsed.Seconds))
+        Assert.All(answers[..4], answer =>
+            Assert.Equal(($"x {all[2].Identity}", 1), (answer!.Text, answer.Elapsed.Seconds))
         );
         Assert.Equal(MemberClock.Never, all[2].Parts.Asking.DueAt);
     }

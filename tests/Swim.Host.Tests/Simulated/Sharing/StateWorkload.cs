@@ -90,12 +90,8 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
                 .Select(index => $"bulk {index}")
         )
         {
-            Write(
-                process,
-                key,
-                Bulk,
-                double.PositiveInfinity,
-                () => process.Member.Writes.SetState(key, Bulk)
+            Write(process, key, Bulk, double.PositiveInfinity, () =>
+                process.Member.Writes.SetState(key, Bulk)
             );
         }
 
@@ -218,12 +214,8 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
                 Write(process, key, bytes, double.PositiveInfinity, () => member.Writes.SetState(key, bytes));
                 break;
             case 4:
-                Write(
-                    process,
-                    key,
-                    bytes,
-                    lifetime,
-                    () => process.Parts.Lifetimes.Set(key, bytes, TimeSpan.FromSeconds(lifetime))
+                Write(process, key, bytes, lifetime, () =>
+                    process.Parts.Lifetimes.Set(key, bytes, TimeSpan.FromSeconds(lifetime))
                 );
                 break;
             case 5:
@@ -289,12 +281,8 @@ internal sealed class StateWorkload(FaultRun run) : Workload(run)
             {
                 if (racer.IsServing)
                 {
-                    Write(
-                        racer,
-                        key,
-                        bytes,
-                        double.PositiveInfinity,
-                        () => racer.Member.Writes.SetState(key, bytes)
+                    Write(racer, key, bytes, double.PositiveInfinity, () =>
+                        racer.Member.Writes.SetState(key, bytes)
                     );
                 }
             }

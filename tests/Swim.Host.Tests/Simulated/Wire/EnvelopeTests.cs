@@ -14,9 +14,8 @@ public sealed class EnvelopeTests
         List<byte> wire = [];
         _cluster.Tap = (_, _, bytes) => wire.AddRange(bytes);
         var all = _cluster.Form(4, _encrypted with { Streams = hasStreams, Name = "a-speaking-name" });
-        _cluster.Within(
-            40,
-            () => all[3].Member.Snapshot.GetMetadata(all[0].Identity).Name == "a-speaking-name"
+        _cluster.Within(40, () =>
+            all[3].Member.Snapshot.GetMetadata(all[0].Identity).Name == "a-speaking-name"
         );
         Assert.Equal(-1, wire.ToArray().IndexOf("speaking"u8));
         Assert.Equal(-1, wire.ToArray().IndexOf<byte>([10, 0, 0, 2, 7946 / 256, 7946 % 256]));
@@ -130,9 +129,8 @@ public sealed class EnvelopeTests
         all[3].Start();
         _cluster.Run(60);
         Assert.True(all[0].Sees(all[3]) && all[1].Sees(all[2]));
-        Assert.DoesNotContain(
-            all[0].Process.Events,
-            told => told.Identity == all[1].Identity || told.Identity == all[2].Identity
+        Assert.DoesNotContain(all[0].Process.Events, told =>
+            told.Identity == all[1].Identity || told.Identity == all[2].Identity
         );
         Assert.NotEqual(0, all[0].Refused(SwimError.ForeignCluster));
     }

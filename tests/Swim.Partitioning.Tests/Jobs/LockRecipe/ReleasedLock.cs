@@ -83,8 +83,7 @@ internal sealed class ReleasedLock(string name, string connectionString) : IAsyn
         await _session.OpenAsync(stop);
         await QueryAsync(_session, "SET idle_session_timeout = '15s'", stop);
         var key = new PostgresAdvisoryLockKey(name, allowHashing: true);
-        _handle =
-            await new PostgresDistributedLock(key, _session).TryAcquireAsync(TimeSpan.Zero, stop)
+        _handle = await new PostgresDistributedLock(key, _session).TryAcquireAsync(TimeSpan.Zero, stop)
             ?? throw new InvalidOperationException($"Another process holds the lock {name}.");
 
         // The lock's own session draws the token, so a process that has lost the lock cannot get one.

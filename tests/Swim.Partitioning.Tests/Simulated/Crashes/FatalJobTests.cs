@@ -177,9 +177,8 @@ public sealed class FatalJobTests : LeasedCluster
     private void Start(int size, Action<VirtualProcess>? attach = null)
     {
         var all = Cluster.Form(size, null, one => (one.Job, one.Attach) = (Job, attach));
-        Array.ForEach(
-            all,
-            one => one.Options = one.Options with { Seeds = [.. all.Select(seed => seed.Seed)] }
+        Array.ForEach(all, one =>
+            one.Options = one.Options with { Seeds = [.. all.Select(seed => seed.Seed)] }
         );
     }
 }

@@ -15,9 +15,8 @@ public sealed class FatalWorkerTests
     {
         var workers = new VirtualWorkers(_cluster, 60);
         var all = workers.Form(3);
-        Array.ForEach(
-            all,
-            one => one.Options = one.Options with { Seeds = [.. all.Select(seed => seed.Seed)] }
+        Array.ForEach(all, one =>
+            one.Options = one.Options with { Seeds = [.. all.Select(seed => seed.Seed)] }
         );
         var fatal = new FatalWork(_cluster, machine => machine.Start()) { Seconds = seconds, Remaining = 8 };
         workers.Poison("tenant-7", fatal);
@@ -30,9 +29,8 @@ public sealed class FatalWorkerTests
         Assert.InRange(fatal.Pauses[0], 0, 7);
         Assert.Contains("tenant-7", workers.Log.Entries(KeepCrashing)[^1].Message);
         Assert.Single(workers.Log.Entries(KeepCrashing), warning => warning.Message.StartsWith('8'));
-        Assert.All(
-            workers.Keys.Except(workers.Running.Select(run => run.Occasion.Key)),
-            key => Assert.Equal(KeyList.GroupOf("tenant-7"), KeyList.GroupOf(key))
+        Assert.All(workers.Keys.Except(workers.Running.Select(run => run.Occasion.Key)), key =>
+            Assert.Equal(KeyList.GroupOf("tenant-7"), KeyList.GroupOf(key))
         );
     }
 

@@ -34,9 +34,8 @@ internal sealed class GuardedWork
         }
 
         var all = Cluster.Form(size, node, Prepare);
-        Array.ForEach(
-            all,
-            one => one.Options = one.Options with { Seeds = [.. all.Select(seed => seed.Seed)] }
+        Array.ForEach(all, one =>
+            one.Options = one.Options with { Seeds = [.. all.Select(seed => seed.Seed)] }
         );
         Cluster.Within(45, () => IsRunning);
         Cluster.Run(3);

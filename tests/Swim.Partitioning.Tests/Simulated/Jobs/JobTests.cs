@@ -38,9 +38,8 @@ public sealed class JobTests
             _cluster.Machines[count].Start();
         }
 
-        _cluster.After(
-            listedAt,
-            () => _cluster.Names["pods"] = [.. _cluster.Machines.Select(one => one.EndPoint)]
+        _cluster.After(listedAt, () =>
+            _cluster.Names["pods"] = [.. _cluster.Machines.Select(one => one.EndPoint)]
         );
         _cluster.Run(60);
         Assert.StartsWith(runs, string.Concat(_job.Runs));

@@ -86,10 +86,8 @@ public sealed class TurnTests
     {
         Scheduled("1m", 10);
         var one = _cluster.Machines[0];
-        _cluster.After(
-            70,
-            () =>
-                one.SetState(RunMark.KeyOf("report"), Encoding.UTF8.GetBytes($"{word} 2106-01-01T00:00:00Z"))
+        _cluster.After(70, () =>
+            one.SetState(RunMark.KeyOf("report"), Encoding.UTF8.GetBytes($"{word} 2106-01-01T00:00:00Z"))
         );
         _cluster.Run(seconds);
         one.Member.Snapshot.TryGetState(RunMark.KeyOf("report"), out var said);

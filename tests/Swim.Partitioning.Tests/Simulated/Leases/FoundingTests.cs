@@ -136,18 +136,15 @@ public sealed class FoundingTests : LeasedCluster
     [Fact]
     public void R22_5_A_new_job_does_not_wait_for_the_suspects_of_another_service()
     {
-        var all = Cluster.Form(
-            5,
-            prepare: one =>
-                one.Options = one.Number == 5 ? one.Options with { Tags = Mail.Tags } : one.Options
+        var all = Cluster.Form(5, prepare: one =>
+            one.Options = one.Number == 5 ? one.Options with { Tags = Mail.Tags } : one.Options
         );
         Cluster.Run(10);
         AddJob(all[0]);
         Cluster.Run(5);
         all[4].Lose();
-        Cluster.Within(
-            5,
-            () => all[0].Member.Snapshot.Members.Any(one => one.Status == MemberStatus.Suspect)
+        Cluster.Within(5, () =>
+            all[0].Member.Snapshot.Members.Any(one => one.Status == MemberStatus.Suspect)
         );
         Assert.Empty(Job.History);
 

@@ -115,9 +115,8 @@ public sealed class LeaseCarrierTests : LeasedCluster
             let name = $"job{number}"
             select new VirtualJob(Cluster, new() { Name = name }) { Identity = JobIdentity.Named(name) },
         ];
-        var all = Cluster.Form(
-            3,
-            prepare: one => one.Attach = process => Array.ForEach(jobs, job => job.StartAt(one, process))
+        var all = Cluster.Form(3, prepare: one =>
+            one.Attach = process => Array.ForEach(jobs, job => job.StartAt(one, process))
         );
         Cluster.Within(30, () => Array.TrueForAll(jobs, job => job.History.Count == 1));
         all[0].Crash();

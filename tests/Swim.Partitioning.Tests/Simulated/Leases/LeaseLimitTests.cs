@@ -68,9 +68,8 @@ public sealed class LeaseLimitTests : LeasedCluster
         Cluster.Run((2 * seconds) + 30);
 
         JobHistory.CheckStrictly(Job.History);
-        Assert.All(
-            Job.History.Zip(Job.History.Skip(1)),
-            pair => Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 5)
+        Assert.All(Job.History.Zip(Job.History.Skip(1)), pair =>
+            Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 5)
         );
         Assert.Equal(-seconds, LeadOf(Job.History[^1]), 0.1);
     }
@@ -105,9 +104,8 @@ public sealed class LeaseLimitTests : LeasedCluster
         Cluster.Run(270);
 
         JobHistory.CheckStrictly(Job.History);
-        Assert.All(
-            Job.History.Zip(Job.History.Skip(1)),
-            pair => Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 10)
+        Assert.All(Job.History.Zip(Job.History.Skip(1)), pair =>
+            Assert.InRange(pair.Second.BeganAt - pair.First.BeganAt, 0, 10)
         );
         Assert.Equal(successorError, LeadOf(Job.History[^1]), 0.1);
     }

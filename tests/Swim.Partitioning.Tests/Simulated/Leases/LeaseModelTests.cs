@@ -42,34 +42,29 @@ public sealed class LeaseModelTests
 
     /// <summary>Writes the traces that <c>tla/check --traces</c> follows, if SWIM_TRACES names a folder for them.</summary>
     [Fact]
-    public void Runs_of_a_lease_are_traced() =>
-        RandomRuns.Play(
-            1,
-            6,
-            randomSeed =>
+    public void Runs_of_a_lease_are_traced() => RandomRuns.Play(1, 6, randomSeed =>
+        {
+            var run = new FaultRun(
+                Scenario.Of(randomSeed) with
+                {
+                    IsStrict = randomSeed % 3 == 0,
+                },
+                run => new JobWorkload(run)
+            );
+            var job = ((JobWorkload)run.Workloads[0]).Job;
+            job.Traces = [];
+
+            try
             {
-                var run = new FaultRun(
-                    Scenario.Of(randomSeed) with
-                    {
-                        IsStrict = randomSeed % 3 == 0,
-                    },
-                    run => new JobWorkload(run)
-                );
-                var job = ((JobWorkload)run.Workloads[0]).Job;
-                job.Traces = [];
-
-                try
-                {
-                    run.Play();
-                }
-                finally
-                {
-                    LeaseTraces.save($"seed-{randomSeed}", job.Traces);
-                }
-
-                Assert.Contains(job.Traces.SelectMany(lines => lines), line => line.Contains("\"holding\""));
+                run.Play();
             }
-        );
+            finally
+            {
+                LeaseTraces.save($"seed-{randomSeed}", job.Traces);
+            }
+
+            Assert.Contains(job.Traces.SelectMany(lines => lines), line => line.Contains("\"holding\""));
+        });
 
     private static string[] Transitions(string name = "lease-transitions")
     {

@@ -175,10 +175,8 @@ public sealed class ManyLeasesTests
             let name = $"tenant-{number}"
             select new VirtualJob(_cluster, new() { Name = name }) { Identity = JobIdentity.Named(name) }
         );
-        var all = _cluster.Form(
-            size,
-            null,
-            one => one.Attach = process => _jobs.ForEach(job => job.StartAt(one, process))
+        var all = _cluster.Form(size, null, one =>
+            one.Attach = process => _jobs.ForEach(job => job.StartAt(one, process))
         );
         _cluster.Within(15, () => _jobs.TrueForAll(job => job.History.Count > 0));
         _cluster.Run(5);

@@ -106,9 +106,8 @@ public sealed class NamePlacementTests
 
         _cluster.Within(2, () => Place(all[0]).Length == 4 && Place(joiner).Length == 4);
 
-        Assert.Contains(
-            joiner.Member.Snapshot.Members,
-            member => member.Identity.EndPoint.Equals(late.EndPoint)
+        Assert.Contains(joiner.Member.Snapshot.Members, member =>
+            member.Identity.EndPoint.Equals(late.EndPoint)
         );
         Assert.Equal("a b c d", Describe(Place(joiner)));
         Assert.Equal(Place(all[0]), Place(joiner));
@@ -166,14 +165,11 @@ public sealed class NamePlacementTests
 
     private VirtualMachine[] Form(params string[] names)
     {
-        var all = _cluster.Form(
-            names.Length,
-            prepare: one =>
-            {
-                one.Options = one.Options with { Name = names[one.Number - 1] };
-                AddOwnership(one);
-            }
-        );
+        var all = _cluster.Form(names.Length, prepare: one =>
+        {
+            one.Options = one.Options with { Name = names[one.Number - 1] };
+            AddOwnership(one);
+        });
         _cluster.Within(2, () => Place(all[0]).Length == names.Length);
         all[0].Process.Told = _ => Record();
         Record();

@@ -36,9 +36,8 @@ public sealed class SlowWorkerTests
         _cluster.Run(125);
 
         Assert.InRange(_workers.CountAt(second), 280, 320);
-        Assert.All(
-            returned,
-            key => Assert.Single(_workers.History, run => run.Machine == first && run.Occasion.Key == key)
+        Assert.All(returned, key =>
+            Assert.Single(_workers.History, run => run.Machine == first && run.Occasion.Key == key)
         );
     }
 

@@ -202,13 +202,10 @@ public sealed class WorkerKeyTests
     private static async Task<PageContent> ReadAsync(VirtualMachine[] all, string? lookUp)
     {
         var snapshot = all[0].Member.Snapshot;
-        var reports = Array.ConvertAll(
-            all,
-            one => new PageReport(
-                PageMember.Of(snapshot, one.Identity),
-                JsonElement.Parse(WorkersPage.Of(one.Process.Context).Report()!.ToJsonString())
-            )
-        );
+        var reports = Array.ConvertAll(all, one => new PageReport(
+            PageMember.Of(snapshot, one.Identity),
+            JsonElement.Parse(WorkersPage.Of(one.Process.Context).Report()!.ToJsonString())
+        ));
         var request = new PageRequest(snapshot, Midnight, reports) { LookUp = lookUp };
         return (await WorkersPage.Of(all[0].Process.Context).ReadAsync(request, default))!;
     }

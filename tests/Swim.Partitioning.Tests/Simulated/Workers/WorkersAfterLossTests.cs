@@ -101,8 +101,7 @@ public sealed class WorkersAfterLossTests
         );
 
     private void AssertEvenShares(VirtualMachine[] machines) =>
-        Assert.All(
-            machines,
-            one => Assert.InRange(_workers.CountAt(one) * machines.Length, 0.8 * Keys, 1.2 * Keys)
+        Assert.All(machines, one =>
+            Assert.InRange(_workers.CountAt(one) * machines.Length, 0.8 * Keys, 1.2 * Keys)
         );
 }

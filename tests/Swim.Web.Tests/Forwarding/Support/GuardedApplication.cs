@@ -94,9 +94,8 @@ internal sealed class GuardedApplication : IAsyncDisposable
             Headers = { Host = visitor.Host },
             Content = visitor.Form is null ? null : new FormUrlEncodedContent(visitor.Form),
         };
-        Array.ForEach(
-            visitor.Headers,
-            header => request.Headers.TryAddWithoutValidation(header.Split(": ")[0], header.Split(": ")[1])
+        Array.ForEach(visitor.Headers, header =>
+            request.Headers.TryAddWithoutValidation(header.Split(": ")[0], header.Split(": ")[1])
         );
         return await client.SendAsync(request, Deadline.Token).TextAsync();
     }
@@ -257,14 +256,11 @@ internal sealed class GuardedApplication : IAsyncDisposable
                 }
             );
             listen.Protocols = HttpProtocols.Http1;
-            listen.UseHttps(
-                _server,
-                https =>
-                {
-                    https.ClientCertificateMode = CertificateMode;
-                    https.AllowAnyClientCertificate();
-                }
-            );
+            listen.UseHttps(_server, https =>
+            {
+                https.ClientCertificateMode = CertificateMode;
+                https.AllowAnyClientCertificate();
+            });
         }
     }
 
@@ -325,9 +321,8 @@ internal sealed class GuardedApplication : IAsyncDisposable
         group.MapGet("/api-key", () => shard.Name).AllowAnonymous();
         group.MapPost("/form", ([FromForm] string item) => shard.Name).AllowAnonymous();
         group
-            .MapGet(
-                "/subject",
-                (HttpContext context) => $"{shard.Name} {context.Connection.ClientCertificate?.Subject}"
+            .MapGet("/subject", (HttpContext context) =>
+                $"{shard.Name} {context.Connection.ClientCertificate?.Subject}"
             )
             .AllowAnonymous();
 

@@ -144,15 +144,8 @@ public sealed class TwinApplication : IAsyncLifetime
         group.MapGet("/nonce", (HttpContext context) => $"{context.Items["nonce"]}");
         group.MapGet("/long", () => new string('x', 300_000));
         group.MapGet("/json", () => Enumerable.Range(0, 20_000));
-        group.MapGet(
-            "/file",
-            () =>
-                Results.Bytes(
-                    new byte[1000],
-                    "image/png",
-                    enableRangeProcessing: true,
-                    entityTag: new("\"1\"")
-                )
+        group.MapGet("/file", () =>
+            Results.Bytes(new byte[1000], "image/png", enableRangeProcessing: true, entityTag: new("\"1\""))
         );
         group.MapGet("/cached", () => $"{Guid.NewGuid()}").CacheOutput();
         group.MapGet("/limited", () => Task.Delay(1)).RequireRateLimiting("one");
@@ -163,9 +156,8 @@ public sealed class TwinApplication : IAsyncLifetime
         group.MapGet("/code/{code}", (int code) => Results.StatusCode(code));
         group.MapGet("/redirect", () => Results.Redirect("/elsewhere?a=%20"));
         group.MapGet("/session", (HttpContext context) => context.Session.SetString("user", "me"));
-        group.MapDelete(
-            "/item",
-            (HttpRequest request) => $"deleted {(request.HasFormContentType ? request.Form["name"] : "")}"
+        group.MapDelete("/item", (HttpRequest request) =>
+            $"deleted {(request.HasFormContentType ? request.Form["name"] : "")}"
         );
         group.MapPost("/hash", (HttpRequest request) => HashAsync(request));
         group

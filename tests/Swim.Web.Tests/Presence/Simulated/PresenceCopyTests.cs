@@ -33,20 +33,16 @@ public sealed class PresenceCopyTests
         static string? DataAfter(params string[] data)
         {
             var table = NewTable();
-            Array.ForEach(
-                data,
-                one =>
-                    table.Add(
-                        new()
-                        {
-                            Connections = 1,
-                            Data = one,
-                            Timestamp = 7,
-                        },
-                        "",
-                        "ann"
-                    )
-            );
+            Array.ForEach(data, one => table.Add(
+                    new()
+                    {
+                        Connections = 1,
+                        Data = one,
+                        Timestamp = 7,
+                    },
+                    "",
+                    "ann"
+                ));
             return table.Find("", "ann")!.Data;
         }
     }

@@ -21,9 +21,8 @@ public sealed class PresenceTests
         ];
         handles[1].Join("room");
         _cluster.Run(0.1);
-        Assert.All(
-            all,
-            one => Assert.Equal((3, 1), (one.Find("ann")!.Connections, one.Find("ann", "room")!.Connections))
+        Assert.All(all, one =>
+            Assert.Equal((3, 1), (one.Find("ann")!.Connections, one.Find("ann", "room")!.Connections))
         );
 
         handles[0].Dispose();
@@ -35,9 +34,8 @@ public sealed class PresenceTests
         handles[1].Dispose();
         _cluster.Run(5.2);
 
-        Assert.All(
-            all,
-            one => Assert.Equal("Joined ann, Joined ann room, Left ann room, Left ann", one.TakeStory())
+        Assert.All(all, one =>
+            Assert.Equal("Joined ann, Joined ann room, Left ann room, Left ann", one.TakeStory())
         );
         Assert.All(all, one => Assert.Equal((0, 0), (one.Parts.Table.Groups, one.Parts.Own.Count)));
     }
@@ -151,13 +149,11 @@ public sealed class PresenceTests
             _cluster.Run(6);
         }
 
-        Assert.All(
-            all,
-            one =>
-                Assert.Equal(
-                    "Joined ann, Joined ann room",
-                    string.Join(", ", one.TakeStory().Split(", ").Order())
-                )
+        Assert.All(all, one =>
+            Assert.Equal(
+                "Joined ann, Joined ann room",
+                string.Join(", ", one.TakeStory().Split(", ").Order())
+            )
         );
 
         static ISwimPresenceHandle Connect(VirtualPresence instance)
@@ -181,9 +177,8 @@ public sealed class PresenceTests
         later.Dispose();
         _cluster.Run(1);
 
-        Assert.All(
-            all,
-            one => Assert.Equal("Joined ann busy, Updated ann away, Updated ann busy", one.TakeStory())
+        Assert.All(all, one =>
+            Assert.Equal("Joined ann busy, Updated ann away, Updated ann busy", one.TakeStory())
         );
     }
 
@@ -207,27 +202,22 @@ public sealed class PresenceTests
     [Fact]
     [Trait("Tier", "Slow")]
     public void R28_6_A_new_instance_gets_the_users_who_come_while_it_subscribes() =>
-        RandomRuns.Play(
-            1,
-            30,
-            randomSeed =>
-            {
-                var cluster = new VirtualCluster(randomSeed);
-                cluster.Degrade(0);
-                var all = VirtualPresence.Form(cluster, 3);
-                var newcomer = VirtualPresence.Start(cluster);
+        RandomRuns.Play(1, 30, randomSeed =>
+        {
+            var cluster = new VirtualCluster(randomSeed);
+            cluster.Degrade(0);
+            var all = VirtualPresence.Form(cluster, 3);
+            var newcomer = VirtualPresence.Start(cluster);
 
-                // A later batch would show the gap, so each writer has only one.
-                Array.ForEach(
-                    all,
-                    one => cluster.After(0.15 * cluster.Random.NextDouble(), () => one.Api.Track($"at {one}"))
-                );
-                cluster.Within(2, () => newcomer.IsReady);
-                cluster.Run(0.4);
+            // A later batch would show the gap, so each writer has only one.
+            Array.ForEach(all, one =>
+                cluster.After(0.15 * cluster.Random.NextDouble(), () => one.Api.Track($"at {one}"))
+            );
+            cluster.Within(2, () => newcomer.IsReady);
+            cluster.Run(0.4);
 
-                Assert.Equal(all.Length, newcomer.Count());
-            }
-        );
+            Assert.Equal(all.Length, newcomer.Count());
+        });
 
     [Fact]
     [Trait("Tier", "Slow")]

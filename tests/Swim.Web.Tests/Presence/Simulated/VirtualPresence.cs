@@ -31,13 +31,11 @@ internal sealed class VirtualPresence
     )
     {
         VirtualPresence[] all = [.. Enumerable.Range(0, size).Select(_ => Start(cluster, options))];
-        cluster.Within(
-            30,
-            () =>
-                all.All(one =>
-                    one is { IsReady: true, Parts.Peers.Incomplete: 0 }
-                    && one.Parts.Peers.Identities.Count == size - 1
-                )
+        cluster.Within(30, () =>
+            all.All(one =>
+                one is { IsReady: true, Parts.Peers.Incomplete: 0 }
+                && one.Parts.Peers.Identities.Count == size - 1
+            )
         );
         cluster.Run(2);
         return all;

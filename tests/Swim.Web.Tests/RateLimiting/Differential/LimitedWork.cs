@@ -140,9 +140,8 @@ internal sealed class LimitedApplication : IAsyncDisposable
 
     private void AddLimits(RateLimiterOptions limits)
     {
-        limits.AddPolicy(
-            "user",
-            context => WorkOf(context).First.Partition(LimitOf(context, "first"), WorkOf(context).KeyOfUser)
+        limits.AddPolicy("user", context =>
+            WorkOf(context).First.Partition(LimitOf(context, "first"), WorkOf(context).KeyOfUser)
         );
 
         if (_use == LimiterUse.PolicyBehindGlobalLimiter)
@@ -172,13 +171,8 @@ internal sealed class LimitedApplication : IAsyncDisposable
         return _use switch
         {
             LimiterUse.ChainForEachUser => Partitioned(work =>
-                RateLimitPartition.Get(
-                    work.KeyOfUser,
-                    key =>
-                        RateLimiter.CreateChained(
-                            work.First.Create(first, key),
-                            work.Second.Create(second, key)
-                        )
+                RateLimitPartition.Get(work.KeyOfUser, key =>
+                    RateLimiter.CreateChained(work.First.Create(first, key), work.Second.Create(second, key))
                 )
             ),
             LimiterUse.ChainOfPartitions => PartitionedRateLimiter.CreateChained(

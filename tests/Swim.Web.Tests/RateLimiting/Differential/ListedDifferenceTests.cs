@@ -255,13 +255,11 @@ public sealed class ListedDifferenceTests
             PassesOptionsToMiddleware = passesOptions,
             Limits = limits =>
                 limits
-                    .AddPolicy(
-                        "policy",
-                        context =>
-                            new LimitShape(LimiterKind.FixedWindow, limit).Partition(
-                                side.Limit is null ? null : context.GetSwimRateLimit("policy"),
-                                ""
-                            )
+                    .AddPolicy("policy", context =>
+                        new LimitShape(LimiterKind.FixedWindow, limit).Partition(
+                            side.Limit is null ? null : context.GetSwimRateLimit("policy"),
+                            ""
+                        )
                     )
                     .GlobalLimiter = global,
             Map = app => app.MapGet("/", () => "").RequireRateLimiting("policy"),

@@ -259,9 +259,8 @@ public sealed class CountingTests : LimitedCluster
         );
         Cluster.Run(15.5);
 
-        Assert.All(
-            queues,
-            queue => Assert.InRange(queue.Count(request => request.Result == PermitResult.Granted), 4, 7)
+        Assert.All(queues, queue =>
+            Assert.InRange(queue.Count(request => request.Result == PermitResult.Granted), 4, 7)
         );
     }
 

@@ -173,9 +173,8 @@ public sealed class OwnerChangeTests : LimitedCluster
         crashed.Process.Kill();
 
         Cluster.Within(1, () => observer.Driver.Shared.Instances == 2);
-        Assert.All(
-            observer.Process.Context.Snapshot!.Members,
-            one => Assert.Equal(MemberStatus.Alive, one.Status)
+        Assert.All(observer.Process.Context.Snapshot!.Members, one =>
+            Assert.Equal(MemberStatus.Alive, one.Status)
         );
     }
 

@@ -12,10 +12,13 @@ internal static class ValidLimits
         LimitRule.OfConcurrency(5),
     ];
 
-    private static readonly PermitUse[] Usages = Array.ConvertAll(
-        Rules,
-        rule => new PermitUse(VirtualLimits.KeyOf(rule, "0"), rule, 2, 1000, 7)
-    );
+    private static readonly PermitUse[] Usages = Array.ConvertAll(Rules, rule => new PermitUse(
+        VirtualLimits.KeyOf(rule, "0"),
+        rule,
+        2,
+        1000,
+        7
+    ));
 
     public static byte[] Batch { get; } =
         LimitCodec.Write(

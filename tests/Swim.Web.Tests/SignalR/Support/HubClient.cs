@@ -31,15 +31,12 @@ public sealed class HubClient : IAsyncDisposable
         bool isStateful = false
     )
     {
-        var builder = new HubConnectionBuilder().WithUrl(
-            $"{url}/{hub}?user={user}",
-            options =>
-            {
-                options.Transports = transport;
-                options.UseStatefulReconnect = isStateful;
-                options.SkipNegotiation = transport == HttpTransportType.WebSockets && !isStateful;
-            }
-        );
+        var builder = new HubConnectionBuilder().WithUrl($"{url}/{hub}?user={user}", options =>
+        {
+            options.Transports = transport;
+            options.UseStatefulReconnect = isStateful;
+            options.SkipNegotiation = transport == HttpTransportType.WebSockets && !isStateful;
+        });
         var client = new HubClient(
             (protocol == MsgPack ? builder.AddMessagePackProtocol() : builder).Build()
         );
@@ -67,14 +64,11 @@ public sealed class HubClient : IAsyncDisposable
     public Task NeverAnswer()
     {
         var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Connection.On<string, string>(
-            "Ask",
-            _ =>
-            {
-                asked.TrySetResult();
-                return new TaskCompletionSource<string>().Task;
-            }
-        );
+        Connection.On<string, string>("Ask", _ =>
+        {
+            asked.TrySetResult();
+            return new TaskCompletionSource<string>().Task;
+        });
         return asked.Task;
     }
 

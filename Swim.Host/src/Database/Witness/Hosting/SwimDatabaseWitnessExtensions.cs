@@ -84,9 +84,8 @@ public static class SwimDatabaseWitnessExtensions
         }
 
         var page = new WitnessPage();
-        builder.Services.AddKeyedSingleton(
-            builder.Name,
-            (services, _) => new WitnessDatabase(getDataSource(services), tableName)
+        builder.Services.AddKeyedSingleton(builder.Name, (services, _) =>
+            new WitnessDatabase(getDataSource(services), tableName)
         );
         builder.AddExtension(Attach);
         builder.Services.AddKeyedSingleton<IDashboardPage>(builder.Name, page);

@@ -141,8 +141,7 @@ internal sealed class WitnessConnector(DbDataSource source)
             }
         }
 
-        var connection =
-            DbProviderFactories.GetFactory(template)?.CreateConnection()
+        var connection = DbProviderFactories.GetFactory(template)?.CreateConnection()
             ?? throw new NotSupportedException("The driver has no factory for connections.");
         connection.ConnectionString = connectionString;
         return connection;

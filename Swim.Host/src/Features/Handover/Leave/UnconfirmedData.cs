@@ -160,14 +160,11 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
             .InOrder(items)
             .ToLookup(item => item.Length <= MaxUnaskedLength || (bytes += item.Length) <= MaxUnaskedBytes);
         transfer.AddItems(byWhole[true], NoteAnswer);
-        transfer.AddItems(
-            byWhole[false].Select(item => item.Notice),
-            (notices, lacking) =>
-            {
-                wanted.AddRange(lacking.Select(data.Find)!);
-                _placed.UnionWith(notices.Except(lacking).Select(data.Find)!);
-            }
-        );
+        transfer.AddItems(byWhole[false].Select(item => item.Notice), (notices, lacking) =>
+        {
+            wanted.AddRange(lacking.Select(data.Find)!);
+            _placed.UnionWith(notices.Except(lacking).Select(data.Find)!);
+        });
         return wanted;
     }
 

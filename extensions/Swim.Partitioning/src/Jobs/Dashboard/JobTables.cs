@@ -24,9 +24,8 @@ internal static class JobTables
 
     private static readonly TableLayout<JobRunRecord> Runs = new TableLayout<JobRunRecord>()
         .Text("job", "Job", run => run.Run.Name)
-        .Column(
-            new("outcome", "Outcome", PageColumnKind.Status) { Tones = OutcomeTones },
-            run => WordOf(run.Outcome)
+        .Column(new("outcome", "Outcome", PageColumnKind.Status) { Tones = OutcomeTones }, run =>
+            WordOf(run.Outcome)
         )
         .Member("member", "Member", JobStatus.MemberOf)
         .Time("startedAt", "Started", run => run.StartedAt)
@@ -49,21 +48,17 @@ internal static class JobTables
         .Hidden("schedule", row => row.Job.Report?.Schedule)
         .Hidden("timeZone", row => row.Job.Report?.TimeZone)
         .Text("scheduleText", "Schedule", row => ScheduleTextOf(row.Job.Report))
-        .Column(
-            new("recentRuns", "Recent runs", PageColumnKind.Timeline) { Tones = OutcomeTones },
-            row => ArrayOf(row.Runs.Select(RunRow))
+        .Column(new("recentRuns", "Recent runs", PageColumnKind.Timeline) { Tones = OutcomeTones }, row =>
+            ArrayOf(row.Runs.Select(RunRow))
         )
-        .Column(
-            new(JobsPage.RunAction, "Run now", PageColumnKind.Action),
-            row => row.Job.Report is null ? null : row.Job.Name
+        .Column(new(JobsPage.RunAction, "Run now", PageColumnKind.Action), row =>
+            row.Job.Report is null ? null : row.Job.Name
         )
-        .Column(
-            new(JobsPage.CancelAction, "Cancel run", PageColumnKind.Action),
-            row => row.Job.Running is not null || row.Status == "overdue" ? row.Job.Name : null
+        .Column(new(JobsPage.CancelAction, "Cancel run", PageColumnKind.Action), row =>
+            row.Job.Running is not null || row.Status == "overdue" ? row.Job.Name : null
         )
-        .Column(
-            new(JobsPage.TraceAction, "Stack trace", PageColumnKind.Action) { OnlyReads = true },
-            row => row.LastFailure is null ? null : row.Job.Name
+        .Column(new(JobsPage.TraceAction, "Stack trace", PageColumnKind.Action) { OnlyReads = true }, row =>
+            row.LastFailure is null ? null : row.Job.Name
         )
         .Detail("lastError", "Last error", row => row.LastFailure?.Error)
         .Hidden("lastErrorAt", row => row.LastFailure?.StartedAt);

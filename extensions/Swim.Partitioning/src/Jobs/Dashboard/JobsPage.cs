@@ -87,8 +87,7 @@ internal sealed class JobsPage : IDashboardPage
     {
         try
         {
-            var run =
-                await ClusterJob.CancelRunAsync(_cluster, name, stop).ConfigureAwait(false)
+            var run = await ClusterJob.CancelRunAsync(_cluster, name, stop).ConfigureAwait(false)
                 ?? throw new InvalidOperationException($"The job {name} has no run in progress.");
             return new PageActionResult(
                 run.Outcome != JobOutcome.Running,

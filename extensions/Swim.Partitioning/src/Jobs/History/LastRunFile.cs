@@ -34,9 +34,8 @@ internal sealed class LastRunFile(string job, string path, ILogger logger) : ILa
     {
         try
         {
-            var lines = Array.FindAll(
-                TextFile.ReadLines(path, "runs", maxBytes: 4096),
-                line => line.Length > 0
+            var lines = Array.FindAll(TextFile.ReadLines(path, "runs", maxBytes: 4096), line =>
+                line.Length > 0
             );
 
             if (lines is not [var text, ..])
@@ -44,8 +43,7 @@ internal sealed class LastRunFile(string job, string path, ILogger logger) : ILa
                 return default;
             }
 
-            var run =
-                RunMark.Parse(text)
+            var run = RunMark.Parse(text)
                 ?? throw new FormatException("It has no time of a run. Delete it, or name another file.");
             return new SavedRun(run, AppliedSchedule.Parse(lines.ElementAtOrDefault(1)));
         }

@@ -26,8 +26,7 @@ public sealed record JobLock(IAsyncDisposable Handle, CancellationToken Lost = d
 
         try
         {
-            held =
-                await acquire(run, stop).ConfigureAwait(false)
+            held = await acquire(run, stop).ConfigureAwait(false)
                 ?? throw new InvalidOperationException("The job's own lock is held elsewhere.");
             await RunWithLockAsync(held, job, stop).ConfigureAwait(false);
         }

@@ -71,16 +71,14 @@ internal static class ExchangeCodec
         });
 
     public static Exchange? ReadExchange(ReadOnlyMemory<byte> bytes) =>
-        Decode(
-            bytes,
-            reader =>
-                reader.ReadByte() != ExchangeKind
-                    ? null
-                    : new Exchange(
-                        reader.Read7BitEncodedInt64(),
-                        reader.ReadIds(),
-                        reader.ReadAll(MaxRequests, () => (reader.ReadId(), reader.ReadRequest()))
-                    )
+        Decode(bytes, reader =>
+            reader.ReadByte() != ExchangeKind
+                ? null
+                : new Exchange(
+                    reader.Read7BitEncodedInt64(),
+                    reader.ReadIds(),
+                    reader.ReadAll(MaxRequests, () => (reader.ReadId(), reader.ReadRequest()))
+                )
         );
 
     public static byte[] Write(ExchangeReply reply) =>
@@ -100,14 +98,11 @@ internal static class ExchangeCodec
         });
 
     public static ExchangeReply? ReadReply(ReadOnlyMemory<byte> bytes) =>
-        Decode(
-            bytes,
-            reader => new ExchangeReply(
-                reader.ReadBoolean(),
-                reader.ReadIds(),
-                reader.ReadAll(MaxRequests, () => reader.ReadBoolean() ? reader.ReadReply() : null)
-            )
-        );
+        Decode(bytes, reader => new ExchangeReply(
+            reader.ReadBoolean(),
+            reader.ReadIds(),
+            reader.ReadAll(MaxRequests, () => reader.ReadBoolean() ? reader.ReadReply() : null)
+        ));
 
     private static byte[] Encode(Action<Writer> write)
     {

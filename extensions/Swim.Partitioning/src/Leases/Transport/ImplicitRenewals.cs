@@ -60,9 +60,8 @@ internal sealed class ImplicitRenewals
         var isRepeated = Incoming.follows(_state, exchange.Sequence);
         _state = Incoming.arrive(_state, exchange.Sequence, exchange.Withdrawn);
         HeardAt = now;
-        var replies = Array.ConvertAll(
-            exchange.Requests,
-            one => leases.GetValueOrDefault(one.Lease) is { } lease ? Answer(lease, one.Request) : null
+        var replies = Array.ConvertAll(exchange.Requests, one =>
+            leases.GetValueOrDefault(one.Lease) is { } lease ? Answer(lease, one.Request) : null
         );
         var answer = new ExchangeReply(isRepeated, [.. _state.Lapsed], replies);
         _state = Incoming.reply(_state, now);

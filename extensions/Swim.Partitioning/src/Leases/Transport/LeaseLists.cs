@@ -103,11 +103,8 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
         foreach (var (member, other) in _others.Where(one => one.Value is { Leases: null, IsAsked: false }))
         {
             other.IsAsked = true;
-            effects.Call(
-                member,
-                ExchangeCodec.ListRequest,
-                LeaseLink.CallTimeout,
-                end => OnReply(other, end)
+            effects.Call(member, ExchangeCodec.ListRequest, LeaseLink.CallTimeout, end =>
+                OnReply(other, end)
             );
         }
     }

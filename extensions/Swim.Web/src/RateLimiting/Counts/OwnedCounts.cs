@@ -130,10 +130,7 @@ internal sealed class OwnedCounts(int maxKeys, Action<ulong> forgot)
             }
 
             // R27.10: an even refill stays on, because limiters with both kinds of refill share the count, and each request would otherwise switch it.
-            known.Rule = rule with
-            {
-                RefillsEvenly = rule.RefillsEvenly || known.Rule.RefillsEvenly,
-            };
+            known.Rule = rule with { RefillsEvenly = rule.RefillsEvenly || known.Rule.RefillsEvenly };
             return known;
         }
 

@@ -32,10 +32,8 @@ internal static class CountedHeader
             return;
         }
 
-        var keys = Array.ConvertAll(
-            text.Split(' ', MaxKeys),
-            word =>
-                ulong.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var key) ? key : 0
+        var keys = Array.ConvertAll(text.Split(' ', MaxKeys), word =>
+            ulong.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var key) ? key : 0
         );
         context.Features.Set(new RequestFlags { Elsewhere = keys });
     }
