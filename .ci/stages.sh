@@ -105,15 +105,11 @@ run_tests() {
     done
 }
 
-stage_net11() {
-    step .ci/net11 --no-build
-}
-
 # What members really did must be steps of the models: the harness, and the agents that the tests recorded.
 stage_traces() {
-    local traces=artifacts/traces conformance=tests/Swim.Conformance/bin/Debug/net10.0/Swim.Conformance.dll
-    local features=tests/Swim.Features.Tests/bin/Debug/net10.0/Swim.Features.Tests.dll
-    local partitioning=tests/Swim.Partitioning.Tests/bin/Debug/net10.0/Swim.Partitioning.Tests.dll
+    local traces=artifacts/traces conformance=tests/Swim.Conformance/bin/Debug/net11.0/Swim.Conformance.dll
+    local features=tests/Swim.Features.Tests/bin/Debug/net11.0/Swim.Features.Tests.dll
+    local partitioning=tests/Swim.Partitioning.Tests/bin/Debug/net11.0/Swim.Partitioning.Tests.dll
     rm -rf "$traces"
     step dotnet "$conformance" traces "$traces"
     step dotnet "$conformance" traces "$traces/agents" artifacts/recordings/agents
@@ -153,7 +149,7 @@ stage_packages() {
 
 stage_site() {
     step docs/build --no-build
-    step dotnet tests/Swim.Browser.Tests/bin/Debug/net10.0/Swim.Browser.Tests.dll -noColor -explicit only -class '*.SiteTests'
+    step dotnet tests/Swim.Browser.Tests/bin/Debug/net11.0/Swim.Browser.Tests.dll -noColor -explicit only -class '*.SiteTests'
 }
 
 # With --full, the commands of all pages run, including those that make the packages.
@@ -186,7 +182,7 @@ stage_search() {
     local suite
     step env SWIM_SEEDS=300 dotnet test tests/Swim.Partitioning.Tests --no-build --filter JobSimulationTests.Guarantees_hold
     for suite in Swim.Host.Tests Swim.Features.Tests Swim.Web.Tests Swim.Caching.Adapters.Tests; do
-        step env SWIM_FUZZ_SECONDS=5 dotnet "tests/$suite/bin/Debug/net10.0/$suite.dll" -noColor -showLiveOutput \
+        step env SWIM_FUZZ_SECONDS=5 dotnet "tests/$suite/bin/Debug/net11.0/$suite.dll" -noColor -showLiveOutput \
             -class '*FuzzTests' -class '*.FusionMessageTests'
     done
 }
@@ -195,10 +191,11 @@ stage_trace_mutants() {
     with_npm dotnet fsi tests/Swim.Mutants/host.fsx --traces
 }
 
-# The members of the benchmarks `peers` and `cluster` are not in the solution, because they need packages that nothing else does.
+# The members of the benchmarks `peers`, `cluster` and `news` are not in the solution, because they need packages that nothing else does.
 stage_peers() {
     local source
     step dotnet build tests/Swim.Peers
+    step erlc -Werror -o tests/Swim.Peers/obj tests/Swim.Peers/erlang/member.erl
 
     for source in tests/Swim.Peers/*/main.go; do
         step env GO111MODULE=off GOPATH=/usr/share/gocode go vet "$source"
@@ -237,10 +234,6 @@ with_one_loopback_address() {
         ip address add 127.0.0.1/32 dev lo
         ip address delete 127.0.0.1/8 dev lo
         exec "$@"' bash "$@"
-}
-
-stage_oldest_sdk() {
-    step .ci/oldest-sdk
 }
 
 stage_platforms() {

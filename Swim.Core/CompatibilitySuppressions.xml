@@ -1,4 +1,4 @@
-﻿<?xml version="1.0" encoding="utf-8"?>
+<?xml version="1.0" encoding="utf-8"?>
 <!-- https://learn.microsoft.com/dotnet/fundamentals/package-validation/diagnostic-ids -->
 <Suppressions
   xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -7,379 +7,379 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.AddressClaims</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.AddressClaims`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Backlog`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.BroadcastItem</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Digest</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.DigestModule</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.DownQuestions</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.DownQuestionsModule</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Evidence</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Evidence`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.HelpedProbe`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.IEffectHandler`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.IStepObserver`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.ItemTable</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.ItemTable`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.JoinAction</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.JoinDecision</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.JoinPhase</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.JoinPolicy</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.JoinProgress</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.JoinSettings</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.JoinView</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.LocalHealth</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.LocalHealth`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.MemberDriver`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.OfferAnswer</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.PacketChecks</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.PeriodicPatterns</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Probe</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Probe`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.ProbeAnswer</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.RandomGenerator</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.RandomGeneratorModule</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.SharedKnowledge</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.SharedKnowledge`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.SyncPhase</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.SyncProgress</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.SyncProgress`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.TableChecks</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Tombstone`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Tombstones</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Tombstones`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Core.Vector`1</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.MemberTable`1.get_Digest</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Broadcasts</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Claims</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_DownQuestions</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Health</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Probe</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Random</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Shared</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Sync</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Tombstones</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Swim.Core.State`1.get_Updates</Target>
-    <Left>lib/net10.0/Swim.Core.dll</Left>
-    <Right>lib/net10.0/Swim.Core.dll</Right>
+    <Left>lib/net11.0/Swim.Core.dll</Left>
+    <Right>lib/net11.0/Swim.Core.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

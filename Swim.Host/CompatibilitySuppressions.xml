@@ -1,4 +1,4 @@
-﻿<?xml version="1.0" encoding="utf-8"?>
+<?xml version="1.0" encoding="utf-8"?>
 <!-- https://learn.microsoft.com/dotnet/fundamentals/package-validation/diagnostic-ids -->
 <Suppressions
   xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -7,22 +7,29 @@
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Host.DnsSeedProvider</Target>
-    <Left>lib/net10.0/Swim.Host.dll</Left>
-    <Right>lib/net10.0/Swim.Host.dll</Right>
+    <Left>lib/net11.0/Swim.Host.dll</Left>
+    <Right>lib/net11.0/Swim.Host.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Host.StaticSeedProvider</Target>
-    <Left>lib/net10.0/Swim.Host.dll</Left>
-    <Right>lib/net10.0/Swim.Host.dll</Right>
+    <Left>lib/net11.0/Swim.Host.dll</Left>
+    <Right>lib/net11.0/Swim.Host.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Swim.Host.SwimCallbackJsonConverter`1</Target>
-    <Left>lib/net10.0/Swim.Host.dll</Left>
-    <Right>lib/net10.0/Swim.Host.dll</Right>
+    <Left>lib/net11.0/Swim.Host.dll</Left>
+    <Right>lib/net11.0/Swim.Host.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId>CP0006</DiagnosticId>
+    <Target>M:Swim.Host.ISwimCluster.ChangeTagsAsync(System.Collections.Generic.IReadOnlyDictionary{System.String,System.String},System.Collections.Generic.IReadOnlyCollection{System.String},System.Threading.CancellationToken)</Target>
+    <Left>lib/net11.0/Swim.Host.dll</Left>
+    <Right>lib/net11.0/Swim.Host.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

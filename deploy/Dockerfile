@@ -1,11 +1,11 @@
 # The sample service as a container. Build it from the root of the repository:
 #   docker build -f deploy/Dockerfile -t peer-list .
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /source
 COPY . .
 RUN dotnet publish samples/PeerList -c Release -o /app
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 WORKDIR /app
 COPY --from=build /app .
 # IPv4 and IPv6.

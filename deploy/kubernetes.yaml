@@ -80,11 +80,8 @@ spec:
               value: /etc/swim/swim.keys
             - name: Swim__Encryption
               value: Required
-            - name: Swim__MinimumMembers
-              value: "2"
           readinessProbe:
             httpGet:
-              # Unlike /health, it fails with fewer than MinimumMembers.
               path: /ready
               port: http
           resources:

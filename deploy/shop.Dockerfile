@@ -1,6 +1,6 @@
 # The shop as a container. compose.yaml builds it, with the root of the repository as the context.
-ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:11.0
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:11.0
 
 FROM ${SDK_IMAGE} AS build
 WORKDIR /source

@@ -37,7 +37,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
         env:
           # In the default folder, one of the runner's own SDKs could be chosen instead.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
@@ -80,7 +80,7 @@ jobs:
       - run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: dotnet pack tools/Swim.Cli -o artifacts/packages
       - name: Run the tests of the tool against the packed program
         env:
@@ -148,7 +148,7 @@ jobs:
           path: packages
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: NuGet/login@v1
         id: login
         with:

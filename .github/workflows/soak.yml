@@ -31,7 +31,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
         env:
           # In the default folder, one of the runner's own SDKs could be chosen instead.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
@@ -69,7 +69,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
         env:
           # In the default folder, one of the runner's own SDKs could be chosen instead.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet

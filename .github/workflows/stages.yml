@@ -23,7 +23,7 @@ jobs:
     timeout-minutes: 300
     # The script expects root on Debian 12, and Node.js. It needs the privileges to create network namespaces.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v5
@@ -34,7 +34,7 @@ jobs:
         run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

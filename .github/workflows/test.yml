@@ -38,7 +38,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, windows-latest, macos-latest]
-        sdk: [10.0.100, 10.0.x]
+        sdk: [11.0.100, 11.0.x]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -60,23 +60,6 @@ jobs:
       - name: Run the smoke test
         if: ${{ !cancelled() }}
         run: dotnet run --project tests/Swim.Scenarios -- platforms
-
-  net11:
-    name: .NET 11
-    runs-on: ubuntu-latest
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0 # The version of the packages comes from the history.
-          persist-credentials: false
-      - uses: actions/setup-dotnet@v5
-        with:
-          dotnet-version: 10.0.x
-        env:
-          # In the default folder, one of the runner's own SDKs could be chosen instead.
-          DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
-      - run: .ci/net11
 
   sql-server:
     name: SQL Server
@@ -100,7 +83,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
         env:
           # In the default folder, one of the runner's own SDKs could be chosen instead.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
@@ -122,10 +105,10 @@ jobs:
           - format lint quick build releases long traces demo libraries
           - models
           - build mutants trace-mutants
-          - build units net11 pack packages site guides
+          - build units pack packages site guides
           - build job-faults crashes lock-faults search
           - optimized fleet
-          - build peers kubernetes docker one-address oldest-sdk platforms release
+          - build peers kubernetes docker one-address platforms release
     uses: ./.github/workflows/stages.yml
     with:
       arguments: --full ${{ matrix.stages }}

@@ -16,7 +16,7 @@ let private assemblies = $"{work}/assemblies"
 let private api = $"{work}/pages/api"
 
 let private builtFile package extension =
-    $"{root}/{package.Folder}/bin/Debug/net10.0/{package.Name}.{extension}"
+    $"{root}/{package.Folder}/bin/Debug/net11.0/{package.Name}.{extension}"
 
 /// The assemblies of the NuGet packages that a library is compiled against. The build of a library does not copy them.
 let private dependenciesOf package =

@@ -20,6 +20,14 @@ items:
         href: docs/sharing.md
       - name: Messages, pub/sub and RPC
         href: docs/messages.md
+      - name: Run and operate a worker
+        href: docs/operating.md
+      - name: Swim from F#
+        href: docs/fsharp.md
+      - name: Sharding and replicas
+        href: docs/ownership.md
+      - name: A replicated store
+        href: samples/Ring/README.md
       - name: Embedding SWIM
         href: docs/embedding.md
       - name: Migrating from memberlist and Serf
@@ -59,8 +67,6 @@ items:
         href: docs/logins.md
       - name: Rate limiting
         href: docs/rate-limits.md
-      - name: Sharding and consistent hashing
-        href: docs/ownership.md
       - name: Request forwarding
         href: docs/forwarding.md
       - name: Session affinity and Blazor
@@ -82,6 +88,8 @@ items:
     items:
       - name: Production and graceful shutdown
         href: docs/production.md
+      - name: Production checks and the doctor
+        href: docs/production-checks.md
       - name: Networking and hosting
         href: docs/addresses.md
       - name: Kubernetes and systemd

@@ -18,5 +18,8 @@ app.Run();
 internal sealed class Report(JobRun run) : IClusterJob
 {
     public Task RunAsync(CancellationToken cancellationToken) =>
-        Console.Out.WriteLineAsync($"Writing the report of {run.ScheduledAt ?? DateTimeOffset.UtcNow:u}");
+        Console.Out.WriteLineAsync(
+            $"Writing the report of {run.ScheduledAt ?? DateTimeOffset.UtcNow:u}",
+            cancellationToken
+        );
 }

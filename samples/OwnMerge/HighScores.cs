@@ -109,7 +109,7 @@ internal sealed class HighScores(SwimNode node, TimeSpan pullPeriod) : IMessageH
         catch (Exception error) when (!stop.IsCancellationRequested)
         {
             // The peer cannot be reached, or has sent a bad page. The next period chooses a peer again.
-            await Console.Error.WriteLineAsync($"A pull of the scores has failed. {error.Message}");
+            await Console.Error.WriteLineAsync($"A pull of the scores has failed. {error.Message}", stop);
         }
     }
 

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Diagnostics.HealthChecks;
-
 var builder = WebApplication.CreateSlimBuilder(args);
 
 // The member of the cluster: joins when the service has started, leaves before it stops.
@@ -12,6 +10,6 @@ app.MapGet("/peers", (ISwimCluster cluster) =>
     cluster.Members.Select(peer => peer.Identity.EndPoint.ToString())
 );
 app.MapHealthChecks("/health");
-app.MapHealthChecks("/ready", new() { ResultStatusCodes = { [HealthStatus.Degraded] = 503 } });
+app.MapHealthChecks("/ready");
 app.MapSwim("/swim");
 app.Run();

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.DataProtection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Shop;
 
 var builder = WebApplication.CreateBuilder(args);
@@ -59,7 +58,7 @@ app.MapHub<ChatHub>("/chat").RequireAuthorization();
 app.MapSwim("/swim", new() { ControlToken = app.Configuration["SWIM_CONTROL_TOKEN"] });
 
 // Kubernetes sends requests to an instance that has joined, and restarts one that does not answer at all.
-app.MapHealthChecks("/ready", new() { ResultStatusCodes = { [HealthStatus.Degraded] = 503 } });
+app.MapHealthChecks("/ready");
 app.MapHealthChecks("/alive", new() { Predicate = _ => false });
 
 // Windows has no SIGTERM, so ShopCluster stops an instance by closing its standard input.

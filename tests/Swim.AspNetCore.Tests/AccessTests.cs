@@ -155,6 +155,9 @@ public sealed class AccessTests
     public async Task A_policy_that_no_middleware_enforces_admits_nobody()
     {
         await using var site = new GuardedSite();
+
+        // Routing would otherwise throw for such an endpoint, before the dashboard decides.
+        site.Builder.Services.AddRouting(options => options.SuppressCheckForUnhandledSecurityMetadata = true);
         site.App.UseAuthorization();
         site.App.UseRouting();
         site.App.MapSwim().WithMetadata(new AuthorizationPolicyBuilder().RequireRole("operator").Build());

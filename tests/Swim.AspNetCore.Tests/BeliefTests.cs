@@ -60,6 +60,20 @@ public sealed class BeliefTests
     }
 
     [Fact]
+    public async Task Beliefs_are_gathered_again_when_the_member_in_focus_has_changed()
+    {
+        var clock = new FakeTimeProvider();
+        var gathering = new BeliefGathering(_cluster, clock);
+        await gathering.ReadAsync(Two.EndPoint, Deadline.Token);
+        clock.Advance(TimeSpan.FromSeconds(1));
+        _cluster.Learn([Down(Two)]);
+
+        var gathered = await gathering.ReadAsync(Two.EndPoint, Deadline.Token);
+
+        Assert.Equal([Three], gathered.Asked);
+    }
+
+    [Fact]
     [Trait("Tier", "Slow")]
     public async Task The_member_in_the_path_is_listed_although_all_agree_on_it()
     {

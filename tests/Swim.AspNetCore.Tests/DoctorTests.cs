@@ -177,17 +177,19 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task Callers_share_one_round_of_questions_for_two_seconds()
+    public async Task Callers_get_no_earlier_verdict_and_share_a_round_two_seconds_after_the_last()
     {
         await using var node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });
         var clock = new FakeTimeProvider();
         var doctor = new Doctor(node, clock);
 
         var first = await doctor.ExamineAsync().Within("the member reports");
-        Assert.Same(first, await doctor.ExamineAsync());
+        var next = doctor.ExamineAsync();
+        Assert.False(next.IsCompleted);
+        Assert.Same(next, doctor.ExamineAsync());
 
         clock.Advance(TimeSpan.FromSeconds(2));
-        Assert.NotSame(first, await doctor.ExamineAsync().Within("the member reports again"));
+        Assert.NotSame(first, await next.Within("the member reports again"));
     }
 
     [Fact]

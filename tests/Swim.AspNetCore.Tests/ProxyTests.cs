@@ -73,16 +73,16 @@ public sealed class ProxyTests
 
     [Theory]
     [Trait("Tier", "Long")]
-    [InlineData(1, 200)]
-    [InlineData(2, 503)]
-    public async Task The_sample_is_ready_only_with_enough_members(int minimum, int status)
+    [InlineData("", 200)]
+    [InlineData("127.0.0.1:9", 503)]
+    public async Task The_sample_is_ready_only_once_it_is_admitted(string seeds, int status)
     {
         await using var sample = new SampleProcess(
             "PeerList",
             "--environment=Development",
             "--Urls=http://127.0.0.1:0",
             "--Swim:Bind=127.0.0.1:0",
-            $"--Swim:MinimumMembers={minimum}"
+            $"--Swim:Seeds={seeds}"
         );
         using var client = new HttpClient { BaseAddress = await sample.ListensAsync() };
         await sample.LineAsync("Application started");

@@ -13,18 +13,16 @@ internal static class AgentMode
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     public static async Task<int> RunAsync(
-        string tool,
+        string[] tool,
         IEnumerable<string> options,
         int nodes,
         TimeSpan time,
         bool isJson
     )
     {
-        // A build has a library that dotnet runs, and the package a native program.
-        string[] command = tool.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", tool] : [tool];
         var start = new ProcessStartInfo(
-            command[0],
-            [.. command[1..], "agent", "--bind", "127.0.0.1:0", "--json", .. options]
+            tool[0],
+            [.. tool[1..], "agent", "--bind", "127.0.0.1:0", "--json", .. options]
         )
         {
             RedirectStandardOutput = true,

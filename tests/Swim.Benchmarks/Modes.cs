@@ -11,13 +11,14 @@ using Swim.Benchmarks.Presence;
 using Swim.Benchmarks.Schedulers;
 using Swim.Benchmarks.SignalR;
 using Swim.Benchmarks.Stores;
+using Swim.Host;
 
 namespace Swim.Benchmarks;
 
 /// <summary>The modes of the program.</summary>
 internal sealed class Modes
 {
-    private const string BuiltTool = "../../../../../tools/Swim.Cli/bin/Release/net10.0/swim.dll";
+    private const string BuiltTool = "../../../../../tools/Swim.Cli/bin/Release/net11.0/swim.dll";
     private const int SecondsOfDay = 86_400;
 
     private readonly string[] _args;
@@ -55,10 +56,12 @@ internal sealed class Modes
                 Instructions.StepThrough(int.Parse(_args[1], CultureInfo.InvariantCulture))
             ),
             "jobs" when _args.Contains("--jobs") || _args.Contains("--seconds") => Jobs(),
+            InterfacesMode.Name => Interfaces(),
             SchedulersMode.Name => SchedulersMode.RunAsync(_args[1..]),
             LimitsMode.Name => Limits(),
             "load" => Load(),
             "messages" => MessagesMode.RunAsync(_args[1..]),
+            "news" => News(),
             "ownership" => Ownership(),
             PresenceMode.Name => Presence(),
             "peers" => Peers(),
@@ -110,13 +113,9 @@ internal sealed class Modes
     {
         var mode = new ClusterMode(
             _options.Number("--nodes", 10, 1000) is { } size ? [size] : [300, 500],
-            Systems(ClusterMode.AllSystems),
+            SomeOf("--systems", FleetSystem.All),
             _options.Number("--rounds", 1, 100) ?? 3,
-            _options.Flag("--ends")
-                ? null
-                : TimeSpan.FromSeconds(
-                    _options.Number("--seconds", 1, SecondsOfDay) ?? ClusterMode.IdleSeconds
-                )
+            TimeSpan.FromSeconds(_options.Number("--seconds", 1, SecondsOfDay) ?? ClusterMode.IdleSeconds)
         )
         {
             HasStreams = !_options.Flag(ClusterMode.NoStreams),
@@ -124,19 +123,45 @@ internal sealed class Modes
             Plot = _options.Text("--plot", "the name of an SVG file"),
         };
         var isInside = _options.Flag(PrivateNetwork.Option);
-        var isMember = _options.Flag(CommandLoop.Option);
-        var isFast = isMember && _options.Flag(ClusterMode.FastCrashDetection);
+        var memberKey = _options.Text(CommandLoop.Option, "the key of the members");
         _options.RefuseOthers();
-        return isMember
-            ? Run(new FleetProgram(mode.HasStreams, isFast).Run)
-            : mode.RunAsync(isInside, _isJson);
+        return memberKey is null
+            ? mode.RunAsync(isInside, _isJson)
+            : Run(new FleetProgram(SwimKey.Parse(memberKey), mode.HasStreams).Run);
     }
 
-    private string[] Systems(string[] known) =>
+    private Task<int> Interfaces()
+    {
+        var tool = ToolCommand();
+        _options.RefuseOthers();
+        return new InterfacesMode(tool, new Report(_isJson)).RunAsync();
+    }
+
+    /// <summary>A build has a library that dotnet runs, and the package a native program.</summary>
+    private string[] ToolCommand()
+    {
+        var tool = _options.Text("--tool", "the file of the tool")
+            ?? Path.Combine(AppContext.BaseDirectory, BuiltTool);
+        return tool.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", tool] : [tool];
+    }
+
+    private Task<int> News()
+    {
+        var mode = new NewsMode(
+            _options.Number("--nodes", 5, 1000) is { } size ? [size] : [5, 60, 300],
+            SomeOf("--systems", FleetSystem.All),
+            SomeOf("--kinds", NewsTrial.AllKinds),
+            _options.Number("--rounds", 1, 100) ?? 1,
+            _options.Number("--samples", 1, 100) ?? 3
+        );
+        var isInside = _options.Flag(PrivateNetwork.Option);
+        _options.RefuseOthers();
+        return mode.RunAsync(isInside, _isJson);
+    }
+
+    private string[] SomeOf(string option, string[] known) =>
         _options
-            .Text("--systems", $"some of {string.Join(',', known)}", list =>
-                list.Split(',').All(known.Contains)
-            )
+            .Text(option, $"some of {string.Join(',', known)}", list => list.Split(',').All(known.Contains))
             ?.Split(',')
         ?? known;
 
@@ -144,8 +169,7 @@ internal sealed class Modes
     {
         var nodes = _options.Number("--nodes", 3, 1000) ?? 200;
         var seconds = _options.Number("--seconds", 10, SecondsOfDay) ?? 300;
-        var tool = _options.Text("--tool", "the file of the tool")
-            ?? Path.Combine(AppContext.BaseDirectory, BuiltTool);
+        var tool = ToolCommand();
         string[] toolOptions = _options.Flag("--no-dashboard") ? ["--no-dashboard"] : [];
         _options.RefuseOthers();
         return AgentMode.RunAsync(tool, toolOptions, nodes, TimeSpan.FromSeconds(seconds), _isJson);
@@ -207,7 +231,7 @@ internal sealed class Modes
 
     private Task<int> Peers()
     {
-        var names = Systems(Array.ConvertAll(PeerSystem.All, system => system.Name));
+        var names = SomeOf("--systems", Array.ConvertAll(PeerSystem.All, system => system.Name));
         var members = _options.Number("--members", 3, 100) ?? 5;
         var loss = _options.Number("--loss", 0, 100) ?? 30;
         var isInside = _options.Flag(PrivateNetwork.Option);

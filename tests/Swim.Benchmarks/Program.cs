@@ -11,11 +11,16 @@ const string Usage = """
                                                       which take seconds each
     ownership [--json]                                who owns a key, at 10 to 1,000 members
     load [--members N] [--json]                       one member that is told of a million others
-    cluster [--nodes N] [--systems NAME,...] [--rounds N] [--seconds N | --ends] [--no-streams] [--small] [--json] [--plot FILE.svg]
+    cluster [--nodes N] [--systems NAME,...] [--rounds N] [--seconds N] [--no-streams] [--small] [--json] [--plot FILE.svg]
                                                       300 and 500 encrypted members with tags in one process, beside
                                                       memberlist, in two hours; it needs Linux. They are idle for --seconds.
-                                                      With --ends, they only start, crash and leave, in a minute a round.
                                                       With --small, Swim's runtime is told to keep little garbage
+    news [--nodes N] [--systems NAME,...] [--kinds NAME,...] [--rounds N] [--samples N] [--json]
+                                                      the time until all of 5, 60 and 300 encrypted members know a tag, value,
+                                                      event, query, leave, join or crash, beside memberlist, in six minutes; it
+                                                      needs Linux. Each round has new members, and --samples of each kind
+    interfaces [--tool FILE] [--json]                 each operation through the node, the host, the dashboard's routes and the
+                                                      tool, among 5 members and among 120 with 12,000 keys, in seven minutes
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]
                                                       processor time and memory of `swim agent` in a cluster; Linux only
     jobs --jobs N [--seconds N] [--json]              three members with idle jobs, a row for each 20 s; it counts all
@@ -26,8 +31,8 @@ const string Usage = """
     presence [--connections N] [--sockets N] [--json] who is online on three instances: memory, traffic, a rolling restart
                                                       and a kill; it counts all traffic on the loopback interface
     peers [--systems NAME,...] [--members N] [--loss PERCENT] [--json]
-                                                      membership beside memberlist, Serf, Akka.Cluster and Orleans, in twenty
-                                                      minutes; it needs Linux, and names the packages that are missing
+                                                      membership beside memberlist, Serf, Akka.Cluster, Orleans and Erlang, in
+                                                      twenty minutes; it needs Linux, and names the packages that are missing
     footprint [--app DIR] [--starts N] [--json]       what a web application costs in its first minute and when idle: alone,
                                                       with Redis, with Redis and Hangfire, with membership and with all features.
                                                       With --starts, the cost of its start, down to a quarter of a core. DIR

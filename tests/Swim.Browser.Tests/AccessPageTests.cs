@@ -75,6 +75,48 @@ public sealed class AccessPageTests(Chromium browser) : IClassFixture<Chromium>,
     }
 
     [Fact]
+    public async Task A_wrong_token_is_sent_once_and_asked_for_again_and_a_key_with_its_id_is_accepted()
+    {
+        await using var site = new GuardedSite();
+        site.App.MapSwim("/swim", WithToken).RequireAuthorization(GuardedSite.Operators);
+        await site.ServeAsync();
+        await site.Cluster.SetStateAsync("flags/checkout", "enabled-for-all", Deadline.Token);
+        var page = await browser.OpenAsync($"{site.Url}/login/operator");
+        await page.GotoAsync($"{site.Url}/swim/#page/state");
+        var wrongTokens = 0;
+        page.Request += (_, request) =>
+            wrongTokens +=
+                request is { Method: "POST" }
+                && request.Headers.GetValueOrDefault("authorization") == "Bearer wrong"
+                    ? 1
+                    : 0;
+
+        await page.ClickAsync("#feature-reveal");
+        await EnterAsync(page, "wrong");
+        await page.ReadsAsync($"{Prompt} #token-error", "That token is wrong.");
+        await page.Keyboard.PressAsync("Escape");
+        await page.ReadsAsync("#feature-notes", "The page could not be read: this needs the control token");
+        await page.HasAsync("#feature-reveal:focus", 1);
+
+        await page.Keyboard.PressAsync("Enter");
+        await EnterAsync(page, "ключ");
+        await page.ReadsAsync($"{Prompt} #token-error", "That token is wrong.");
+        await page.Keyboard.TypeAsync($"{GuardedSite.Token} # 1a2b3c4d\n");
+        await page.HasAsync("#feature-tables td:has-text('enabled-for-all')", 1);
+        Assert.Equal(1, wrongTokens);
+        Assert.Contains(
+            "is wrong",
+            (
+                await site.SendAsync(
+                    "POST /swim/pages/state",
+                    await site.LogInAsync("operator"),
+                    "Authorization: Bearer wrong"
+                )
+            ).Body
+        );
+    }
+
+    [Fact]
     public async Task The_link_of_an_agent_opens_the_page_and_leaves_no_token_in_the_address()
     {
         await using var agent = AgentProcess.Start("--bind", "127.0.0.1:0", "--dashboard", "0");

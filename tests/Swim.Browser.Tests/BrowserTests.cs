@@ -23,8 +23,9 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
     [Fact]
     public async Task Members_that_join_are_killed_and_leave_are_shown_live()
     {
-        var first = await StartAsync(null, "--name", "web-1", "--tag", "zone=eu-1");
-        var second = await StartAsync(first, "--name", "web-2", "--tag", "zone=eu-2");
+        const string Patient = "suspect-to-down-after=1h";
+        var first = await StartAsync(null, Patient, "--name", "web-1", "--tag", "zone=eu-1");
+        var second = await StartAsync(first, Patient, "--name", "web-2", "--tag", "zone=eu-2");
         IPage[] pages = [await browser.OpenAsync(first.Url), await browser.OpenAsync(second.Url)];
 
         foreach (var page in pages)
@@ -36,7 +37,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
         }
 
         var looks = await OpenLooksAsync(first);
-        var third = await StartAsync(first, "--name", "db-1", "--tag", "zone=eu-1");
+        var third = await StartAsync(first, Patient, "--name", "db-1", "--tag", "zone=eu-1");
 
         foreach (var page in pages)
         {
@@ -46,10 +47,11 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
         }
 
         await IsReachedAsync(first, third);
-        await third.Process.SignalAsync("KILL");
 
-        // This comes first, because a page shows only the latest probes, and pictures take long on a busy machine.
+        // It hangs first, because a crash is known before any probe is lost.
+        await third.Process.SignalAsync("STOP");
         await Task.WhenAll(looks.Select(look => look.Page.HasAsync("#probes .lost >> nth=0", 1)));
+        await third.Process.SignalAsync("KILL");
 
         foreach (var page in pages)
         {
@@ -188,7 +190,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
     private async Task<RunningAgent> StartAsync(RunningAgent? seed = null, params string[] more)
     {
         string[] join = seed is null ? [] : ["--join", seed.EndPoint];
-        var process = AgentProcess.Start(["--bind", "127.0.0.1:0", "--config", "local", .. join, .. more]);
+        var process = AgentProcess.Start(["--bind", "127.0.0.1:0", "--config", "local", .. more, .. join]);
         _agents.Add(process);
         var listening = await process.UntilAsync("it serves its dashboard", entry =>
             entry.Name == "dashboard"

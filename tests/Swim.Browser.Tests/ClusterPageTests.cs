@@ -56,12 +56,12 @@ public sealed class ClusterPageTests(Chromium browser) : PageTests(browser)
         );
     }
 
-    /// <summary>A member that is forgotten here and Down there is gone at both: no one has to act.</summary>
+    /// <summary>A member that is forgotten here and has left there is gone at both: no one has to act.</summary>
     [Fact]
     public async Task Members_that_are_gone_everywhere_are_no_disagreement()
     {
         Cluster.Learn(Two, MemberStatus.Alive);
-        Cluster.Beliefs = [new(Two, 0, false, [Down(Four), Alive(Cluster.Identity)], true, [])];
+        Cluster.Beliefs = [new(Two, 0, false, [Nodes.Left(Four), Alive(Cluster.Identity)], true, [])];
         await using var server = await DashboardServer.StartAsync(Cluster);
         var beliefs = await server.GetAsync("beliefs");
         Assert.Equal(0, beliefs.GetProperty("differing").GetInt32());

@@ -82,13 +82,9 @@ public sealed class FeatureBrowserTests(Chromium browser) : PageTests(browser)
         page.Dialog += (_, dialog) => dialog.AcceptAsync();
 
         await page.ClickAsync("button[data-action=run]");
-        await ShowsAsTextAsync(
-            "#feature-outcome",
-            @"<b>job</b>\u202E has failed at web-1",
-            Shop.HostileShown
-        );
+        await ShowsAsTextAsync(".result", @"<b>job</b>\u202E has failed at web-1", Shop.HostileShown);
         await page.ClickAsync("button[data-action=trace]");
-        await ShowsAsTextAsync("#feature-outcome pre", Shop.HostileShown, "NamedJob.RunAsync");
+        await ShowsAsTextAsync(".result pre", Shop.HostileShown, "NamedJob.RunAsync");
         await page.GotoAsync($"{url}#page/messages");
         await ShowsAsTextAsync("[data-table=topics]", @"<b>topic</b>\u202E");
         await page.GotoAsync($"{url}#page/ownership");

@@ -95,6 +95,26 @@ public sealed class LargePageTests(Chromium browser) : PageTests(browser)
         Assert.Equal("11 10 3 2 1", await LastNumbersAsync(page));
     }
 
+    [Fact]
+    public async Task A_key_that_follows_the_skip_link_at_once_keeps_its_effect()
+    {
+        var page = await OpenAsync(Cluster);
+        await page.HasAsync("#rows tr", 1);
+
+        await page.EvaluateAsync(
+                """
+                new Promise((resolve) => {
+                  addEventListener("hashchange", () => resolve());
+                  document.querySelector(".skip").click();
+                  document.querySelector("#filter").focus();
+                })
+                """
+            )
+            .Within("the page follows the link");
+
+        await page.HasAsync("#filter:focus", 1);
+    }
+
     /// <summary>In the table, in the count, in the timeline, and with the cause, none of it with a reload.</summary>
     [Fact]
     public async Task A_suspicion_and_its_refutation_are_shown_as_they_happen()

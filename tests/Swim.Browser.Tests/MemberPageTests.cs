@@ -47,7 +47,7 @@ public sealed class MemberPageTests(Chromium browser) : PageTests(browser)
         Cluster.Describe(Web, "web-1");
         await using var server = await DashboardServer.StartAsync(Cluster);
         var page = await Browser.OpenAsync($"{server.Page}#member/{Web.EndPoint}");
-        await page.ReadsAsync("#why", Named(SwimExplanation.Of(Web.EndPoint, []).Summary));
+        await page.HasAsync("#why:has-text('show no problem with web-1.')", 1);
 
         var time = new DateTimeOffset(2026, 1, 5, 7, 59, 48, TimeSpan.Zero);
         Cluster.Evidence =
@@ -121,10 +121,10 @@ public sealed class MemberPageTests(Chromium browser) : PageTests(browser)
         ];
         await using var server = await DashboardServer.StartAsync(Cluster);
         var page = await Browser.OpenAsync($"{server.Page}#member/{Web.EndPoint}");
-        await page.ReadsAsync("#beliefs-summary", "2 members asked, and all say the same: alive.");
+        await page.ReadsAsync("#beliefs-summary", "2 members answered, and all say the same: alive.");
         await page.ReadsAsync("#member-links", $"{Web.EndPoint} is reached only through others by db-1");
         await page.HasAsync("#links-sound:visible", 0);
-        await page.ReadsAsync("#member-sync", "In sync: it knows what the others know.");
+        await page.ReadsAsync("#member-sync", "In sync with the majority of the 3 members that answered.");
         await page.ReadsAsync("#member-keys", "The cluster has no keys: packets are plain.");
     }
 

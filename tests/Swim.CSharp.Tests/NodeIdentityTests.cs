@@ -27,6 +27,22 @@ public sealed class NodeIdentityTests
     }
 
     [Fact]
+    public void Identities_are_ordered_by_address_port_and_generation()
+    {
+        NodeIdentity[] ordered =
+        [
+            new(V4, 5),
+            new(V4, ulong.MaxValue),
+            new(new(V4.Address, 7947), 1),
+            new(IPEndPoint.Parse("192.0.2.10:1"), 1),
+            new(V6, 1),
+        ];
+
+        Assert.Equal(ordered, new SortedSet<NodeIdentity>(ordered.Reverse().Concat(ordered)));
+        Assert.True(ordered[0] < ordered[1] && ((IComparable)ordered[4]).CompareTo(ordered[3]) > 0);
+    }
+
+    [Fact]
     public void An_ipv4_address_is_the_same_in_ipv6_clothes()
     {
         var plain = new NodeIdentity(V4, 1);

@@ -40,6 +40,20 @@ public sealed class OperationTests
     }
 
     [Fact]
+    public void An_identity_that_does_not_win_at_the_same_address_is_refused()
+    {
+        var newer = At(30, generation: 5);
+        Instance.ChangeIdentity(newer, _driver.Runtime);
+        _driver.Forget();
+
+        AssertRefused(SwimError.SameIdentity, runtime =>
+            Instance.ChangeIdentity(At(30, generation: 4), runtime)
+        );
+
+        Assert.Equal(newer, Instance.Identity);
+    }
+
+    [Fact]
     public void A_timer_of_another_instance_finds_this_one_not_connected()
     {
         var idle = new Driver();

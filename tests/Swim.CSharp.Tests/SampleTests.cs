@@ -18,9 +18,10 @@ public sealed class SampleTests
     [InlineData("OwnIdentity")]
     [InlineData("CustomBroadcast")]
     [InlineData("PureStep")]
-    public async Task A_sample_prints_what_the_guide_shows(string name)
+    [InlineData("FSharpHost", "fsharp.md")]
+    public async Task A_sample_prints_what_the_guide_shows(string name, string page = "embedding.md")
     {
-        var guide = RepositoryFiles.Read("docs", "embedding.md");
+        var guide = RepositoryFiles.Read("docs", page);
         var output = guide.Split($"$ dotnet run --project samples/{name}\n")[1].Split("\n```")[0];
         await using var sample = new SampleProcess(name);
 
@@ -37,12 +38,15 @@ public sealed class SampleTests
     [InlineData("cs", "OwnIdentity/Program.cs", 1)]
     [InlineData("cs", "CustomBroadcast/Program.cs", 4)]
     [InlineData("fsharp", "PureStep/Program.fs", 0)]
-    public void The_code_of_the_guide_is_part_of_its_sample(string language, string file, int block)
+    [InlineData("fsharp", "FSharpHost/Program.fs", 0, "fsharp.md")]
+    public void The_code_of_the_guide_is_part_of_its_sample(
+        string language,
+        string file,
+        int block,
+        string page = "embedding.md"
+    )
     {
-        var code = RepositoryFiles
-            .Read("docs", "embedding.md")
-            .Split($"```{language}\n")[block + 1]
-            .Split("```")[0];
+        var code = RepositoryFiles.Read("docs", page).Split($"```{language}\n")[block + 1].Split("```")[0];
 
         Assert.Contains(code, RepositoryFiles.Read("samples", file));
     }

@@ -36,6 +36,18 @@ public sealed class FusionWarningTests : IAsyncDisposable
         );
     }
 
+    [Fact]
+    public async Task A_later_default_cache_without_the_backplane_fails_the_start()
+    {
+        await using var host = new TestHost();
+        var services = host.AddMember().Services;
+        services.AddFusionCache().WithSwimBackplane();
+        services.AddFusionCache();
+
+        Assert.False(host.Services.GetRequiredService<IFusionCache>().HasBackplane);
+        Assert.Contains("Call AddFusionCache once", await host.FailsToStartAsync());
+    }
+
     [Theory]
     [Trait("Tier", "Slow")]
     [InlineData(nameof(FusionCacheOptions.BackplaneChannelPrefix))]

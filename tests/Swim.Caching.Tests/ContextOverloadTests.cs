@@ -2,18 +2,17 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Swim.Caching.Tests;
 
-/// <summary>R21.1 for the overload of .NET 11 whose factory gets the context of its entry. <c>.ci/net11</c> runs these tests in each way that Swim serves it.</summary>
+/// <summary>R21.1 for the overload whose factory gets the context of its entry.</summary>
 public sealed class ContextOverloadTests
 {
     [Fact]
     public async Task A_value_that_is_removed_while_it_is_loaded_is_kept_in_no_level()
     {
-        ContextReading.Require();
         var shared = new SharedLevel();
         await using var reader = await Instance.StartAsync(null, new() { Shared = shared });
         await using var other = await Instance.StartAsync(reader, new() { Shared = shared });
         var source = new TaskCompletionSource<string>();
-        var load = reader.Cache.GetWithContextAsync("a1", _ => source.Task, null, CancellationToken.None);
+        var load = reader.Cache.GetWithContextAsync("a1", _ => source.Task);
 
         await other.Cache.ChangeAsync("key");
         await reader.AppliesAsync(1);
@@ -28,7 +27,6 @@ public sealed class ContextOverloadTests
     [Fact]
     public async Task Instances_that_only_read_keep_their_entries()
     {
-        ContextReading.Require();
         Setup setup = new()
         {
             Before = swim => swim.Services.AddKeyedHybridCache("keyed"),
@@ -50,7 +48,6 @@ public sealed class ContextOverloadTests
     [Fact]
     public async Task The_factory_chooses_the_expiry_and_whether_the_value_is_kept()
     {
-        ContextReading.Require();
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using var only = await Instance.StartAsync(
             null,
@@ -61,43 +58,36 @@ public sealed class ContextOverloadTests
             }
         );
 
-        await LoadAsync("Flags", HybridCacheEntryFlags.DisableLocalCacheWrite, "not kept");
-        await LoadAsync("LocalCacheExpiration", TimeSpan.FromMinutes(2), "short");
+        await LoadAsync(context => context.Flags = HybridCacheEntryFlags.DisableLocalCacheWrite, "not kept");
+        await LoadAsync(context => context.LocalCacheExpiration = TimeSpan.FromMinutes(2), "short");
         clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal("short", await GetAsync(only.Cache, "early"));
         clock.Advance(TimeSpan.FromMinutes(2));
         Assert.Equal("late", await GetAsync(only.Cache, "late"));
 
-        Task LoadAsync(string property, object setting, string value) =>
-            only.Cache.GetWithContextAsync(
-                "a1",
-                context =>
+        Task LoadAsync(Action<HybridCacheEntryContext> choose, string value) =>
+            only
+                .Cache.GetWithContextAsync("a1", context =>
                 {
-                    ContextReading.Set(context, property, setting);
+                    choose(context);
                     return Task.FromResult(value);
-                },
-                null,
-                Deadline.Token
-            );
+                })
+                .Within("the load ends");
     }
 
     [Fact]
     public async Task A_change_of_the_key_within_or_after_its_load_reaches_the_other_instances()
     {
-        ContextReading.Require();
         await using var first = await Instance.StartAsync();
         await using var second = await Instance.StartAsync(first);
 
-        await first.Cache.GetWithContextAsync(
-            "a1",
-            async _ =>
+        await first
+            .Cache.GetWithContextAsync("a1", async _ =>
             {
                 await first.Cache.ChangeAsync("set");
                 return "old";
-            },
-            null,
-            Deadline.Token
-        );
+            })
+            .Within("the load ends");
         await second.AppliesAsync(1);
         Assert.Equal("new", await GetAsync(first.Cache, "new"));
 
@@ -107,9 +97,8 @@ public sealed class ContextOverloadTests
 
     /// <summary>The base class does not copy the value, so a copy shows that the call has reached the overload of Microsoft's cache.</summary>
     [Fact]
-    public async Task A_value_of_the_second_level_is_copied_into_the_memory_where_the_call_is_passed_on()
+    public async Task A_value_of_the_second_level_is_copied_into_the_memory()
     {
-        ContextReading.Require();
         var shared = new SharedLevel();
         await using var first = await Instance.StartAsync(null, new() { Shared = shared });
         await using var second = await Instance.StartAsync(first, new() { Shared = shared });
@@ -119,10 +108,9 @@ public sealed class ContextOverloadTests
 
         Assert.Equal("shared", await GetAsync(second.Cache, "loaded"));
         Assert.Equal("shared", await GetAsync(second.Cache, "loaded"));
-        Assert.Equal(ContextReading.IsPassedOn ? 1 : 2, shared.Read.Count(key => key == "a1"));
+        Assert.Equal(1, shared.Read.Count(key => key == "a1"));
     }
 
-    /// <summary>The application's own read without writes looks much like the one that the base class makes for that overload.</summary>
     [Fact]
     public async Task A_change_after_a_read_without_writes_reaches_the_other_instances()
     {
@@ -136,7 +124,7 @@ public sealed class ContextOverloadTests
     }
 
     private static Task<string> GetAsync(HybridCache cache, string value) =>
-        cache.GetWithContextAsync("a1", _ => Task.FromResult(value), null, Deadline.Token);
+        cache.GetWithContextAsync("a1", _ => Task.FromResult(value)).Within("a1 is read");
 
     private sealed class Clock(TimeProvider time) : Microsoft.Extensions.Internal.ISystemClock
     {

@@ -62,10 +62,12 @@ public sealed class EdgeTests
     }
 
     [Fact]
-    public async Task A_service_with_more_keyed_caches_than_a_member_has_names_starts_and_is_warned()
+    public async Task A_service_with_more_keyed_caches_than_can_be_shared_does_not_start()
     {
-        await using var only = await Instance.StartAsync(setup: new Setup { Before = AddTenants });
-        await only.WarnsAsync("tenant-299");
+        await using var only = new Instance(null, new Setup { Before = AddTenants });
+        var message = await only.FailsToStartAsync();
+        Assert.Contains("tenant-100 ", message);
+        Assert.DoesNotContain("tenant-99 ", message);
 
         static void AddTenants(ISwimBuilder swim)
         {

@@ -67,16 +67,16 @@ public sealed class MemoryClockTests
         {
             CompactionPercentage = 0.5,
             ExpirationScanFrequency = TimeSpan.FromSeconds(7),
+            Name = "shop",
             SizeLimit = 9,
             TrackLinkedCacheEntries = true,
             TrackStatistics = true,
         };
 
-        // Version 11 adds Name, which only labels metrics. A library that is built against version 10 cannot copy it.
         var properties = typeof(MemoryCacheOptions)
             .GetProperties()
             .Where(property =>
-                property.Name is not (nameof(options.Clock) or "Name")
+                property.Name is not nameof(options.Clock)
                 && !property.IsDefined(typeof(ObsoleteAttribute), inherit: false)
             );
 

@@ -9,16 +9,29 @@ internal static class Reading
 
     /// <summary>Returns the cached value, or else loads it. The call passes no token, so on return the cache has done all that needs no waiting.</summary>
     public static Task<string> GetAsync(this HybridCache cache, string key, Func<Task<string>> load) =>
-        ContextReading.IsForAllReads
-            ? cache.GetWithContextAsync(key, _ => load())
-            : cache
-                .GetOrCreateAsync(
-                    key,
-                    async _ => await load(),
-                    tags: [key[..1]],
-                    cancellationToken: CancellationToken.None
-                )
-                .AsTask();
+        cache
+            .GetOrCreateAsync(
+                key,
+                async _ => await load(),
+                tags: [key[..1]],
+                cancellationToken: CancellationToken.None
+            )
+            .AsTask();
+
+    /// <summary>Does the same by the overload whose factory gets the context of its entry.</summary>
+    public static Task<string> GetWithContextAsync(
+        this HybridCache cache,
+        string key,
+        Func<HybridCacheEntryContext, Task<string>> load
+    ) =>
+        cache
+            .GetOrCreateAsync(
+                key,
+                async (context, _) => await load(context),
+                tags: [key[..1]],
+                cancellationToken: CancellationToken.None
+            )
+            .AsTask();
 
     /// <summary>Returns the cached value or null, and caches nothing. HybridCache has no method for that, so users set these flags.</summary>
     public static Task<string?> LookUpAsync(this HybridCache cache, string key)

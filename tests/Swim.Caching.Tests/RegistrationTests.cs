@@ -63,19 +63,37 @@ public sealed class RegistrationTests
     }
 
     [Theory]
-    [InlineData(
-        false,
-        "with the key late do not reach other instances. Call AddKeyedClusterCache with this key"
-    )]
-    [InlineData(true, "Call AddKeyedClusterCache for each key that is used")]
-    public async Task A_keyed_cache_that_is_left_out_is_named_in_a_warning(bool isAnyKey, string warning)
+    [InlineData("late", "with the key late would not reach other instances. Call AddKeyedClusterCache")]
+    [InlineData("replaced", "with the key replaced would not reach other instances")]
+    [InlineData("any", "Call AddKeyedClusterCache for each key that is used")]
+    public async Task A_keyed_cache_that_is_left_out_fails_the_start(string key, string text)
     {
-        var setup = isAnyKey
-            ? new Setup { Before = swim => swim.Services.AddKeyedHybridCache(KeyedService.AnyKey) }
-            : new Setup { After = swim => swim.Services.AddKeyedHybridCache("late") };
+        var setup = key switch
+        {
+            "late" => new Setup { After = swim => swim.Services.AddKeyedHybridCache(key) },
+            "any" => new Setup { Before = swim => swim.Services.AddKeyedHybridCache(KeyedService.AnyKey) },
+            _ => new Setup
+            {
+                IncludesKeyedCaches = false,
+                After = swim => swim.AddKeyedClusterCache(key).Services.AddKeyedHybridCache(key),
+            },
+        };
+        await using var only = new Instance(null, setup);
+
+        Assert.Contains(text, await only.FailsToStartAsync());
+    }
+
+    [Fact]
+    public async Task A_cache_for_any_key_beside_named_keys_only_causes_a_warning()
+    {
+        var setup = new Setup
+        {
+            Before = swim => swim.Services.AddKeyedHybridCache(KeyedService.AnyKey),
+            After = swim => swim.AddKeyedClusterCache("named"),
+        };
         await using var only = await Instance.StartAsync(null, setup);
 
-        Assert.Contains(warning, Assert.Single(only.Warnings));
+        Assert.Contains("Call AddKeyedClusterCache for each key that is used", Assert.Single(only.Warnings));
     }
 
     [Fact]
@@ -166,11 +184,7 @@ public sealed class RegistrationTests
         var setup = new Setup { After = swim => swim.Services.AddSingleton<IMemoryCache, MemoryCache>() };
         await using var only = new Instance(null, setup);
 
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
-            only.StartAsync(Deadline.Token)
-        );
-        await only.AbandonAsync();
-        Assert.Contains("another IMemoryCache", error.Message);
+        Assert.Contains("another IMemoryCache", await only.FailsToStartAsync());
     }
 
     [Fact]
@@ -183,7 +197,7 @@ public sealed class RegistrationTests
             swim.AddClusterMemoryCache(options => options.MaxStaleTime = TimeSpan.Zero)
         );
         Refuses("MaxPartitionTime", () =>
-            swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MaxValue)
+            swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.FromDays(2))
         );
         Refuses("MaxPartitionTime", () =>
             swim.AddClusterCache(options => options.MaxPartitionTime = TimeSpan.MinValue)

@@ -52,15 +52,29 @@ public sealed class WrappedCacheTests
         Assert.Contains("call AddClusterCache first", error.Message);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_keyed_cache_that_is_wrapped_without_Swim_inside_fails_the_start(bool isFirst)
+    {
+        await using var only = new Instance(null, isFirst ? new() { Before = Wrap } : new() { After = Wrap });
+
+        Assert.Contains("key early wraps a cache of AddKeyedHybridCache", await only.FailsToStartAsync());
+
+        static void Wrap(ISwimBuilder swim) =>
+            swim
+                .Services.AddKeyedHybridCache("early")
+                .Services.Wrap<HybridCache>(inner => new TenantCache(inner), key: "early");
+    }
+
     [Fact]
-    public async Task A_keyed_cache_that_was_wrapped_first_and_a_wrapped_second_level_in_memory_cause_warnings()
+    public async Task A_keyed_cache_that_may_be_a_wrapper_and_a_wrapped_second_level_in_memory_cause_warnings()
     {
         var setup = new Setup
         {
             Before = swim =>
-                swim.Services.AddKeyedHybridCache("early")
-                    .Services.Wrap<HybridCache>(inner => new TenantCache(inner), key: "early")
+                swim.Services.AddKeyedHybridCache("right")
+                    .Services.AddKeyedSingleton<HybridCache>("own", (_, _) => new TenantCache(null!))
                     .Wrap<IDistributedCache>(),
+            After = swim => swim.Services.Wrap<HybridCache>(inner => new TenantCache(inner), key: "right"),
         };
         await using var only = await Instance.StartAsync(null, setup);
 

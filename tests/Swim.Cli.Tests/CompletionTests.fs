@@ -87,7 +87,7 @@ let tests =
 
                 let keys = folder.File "swim.keys"
                 File.WriteAllText(keys, "")
-                Expect.hasLength words 9 "the options that take one of some words"
+                Expect.hasLength words 10 "the options that take one of some words"
 
                 for command, option, words in words do
                     Expect.equal

@@ -20,7 +20,7 @@ let private read (folder: Tool.Folder) (line: string) : unit =
                 | "--scenario" -> folder.File "given"
                 | "--record"
                 | "--trace"
-                | "--plot" -> folder.File(nonNull (Path.GetFileName word))
+                | "--plot" -> folder.File(Path.GetFileName word)
                 | _ -> word.Trim('\'', '"')
 
             // Whatever addresses this machine has.

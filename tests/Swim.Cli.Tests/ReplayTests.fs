@@ -2,8 +2,10 @@ module Swim.Cli.Tests.ReplayTests
 
 open System
 open System.IO
+open System.Net
 open System.Text.Json
 open Expecto
+open Swim.Host
 
 /// A scenario with everything that a recording can contain.
 let private eventful =
@@ -66,6 +68,24 @@ let tests =
                 let last index = members[index].GetProperty("last_identity").GetString()
                 Expect.notEqual (last 4) "10.0.0.1:5#1" "as a newer identity"
                 Expect.notEqual (last 2) "10.0.0.1:3#1" "the change of identity"
+
+            Tool.testInFolder "the timeline prints the control characters of a key as text"
+            <| fun folder ->
+                let trace = folder.File "run.swimrec"
+
+                let options =
+                    SwimNodeOptions(BindEndPoint = IPEndPoint(IPAddress.Loopback, 0), RecordingPath = trace)
+
+                task {
+                    use node = SwimNode.Start options
+                    do! node.SetStateAsync("theme\u001b[31m\nforged", "dark")
+                }
+                |> _.Wait(TimeSpan.FromSeconds 30.0)
+                |> fun hasEnded -> Expect.isTrue hasEnded "the member stops"
+
+                let printed = (Tool.succeed $"replay {trace} --member 0").Output
+                Expect.stringContains printed @"theme\u001B[31m\nforged" "the key"
+                Expect.isFalse (printed.Contains '\u001b') "no escape"
 
             Tool.testInFolder "recording a run does not change it"
             <| fun folder ->

@@ -84,6 +84,14 @@ let tests =
 
                 let none = Tool.run $"query ping --member web-3 --agent {first.Url}"
                 Expect.equal (none.Code, none.Output) (1, "0 answers\n") "no member has the name"
+                Expect.isEmpty (printed.Error + one.Error + none.Error) "no asked member is silent"
+
+                let silent = Tool.run $"query load --member web-2 --seconds 1 --agent {first.Url}"
+
+                Expect.equal
+                    silent.Error
+                    $"No answer came from {second.EndPoint} (web-2).\n"
+                    "web-2 has no handler"
 
                 let published = Tool.succeed $"event deploy v2 --agent {first.Url}"
                 Expect.equal published.Lines [ "published deploy" ] "published"

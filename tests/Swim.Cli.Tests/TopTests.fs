@@ -219,7 +219,7 @@ let tests =
 
             long testCase "top asks a running agent"
             <| fun () ->
-                use first = new Agent("--name web-1 --tag zone=eu-1")
+                use first = new Agent("--name web-1 --tag zone=eu-1 --fast-crash-detection false")
                 use second = new Agent($"--join {first.EndPoint} --name web-2")
                 let top words = Tool.succeed $"top --agent {first.Url} {words}"
 

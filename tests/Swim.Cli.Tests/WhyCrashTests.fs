@@ -151,7 +151,7 @@ let tests =
                 "members that left are not missed"
                 3
                 "at 10s leave 1; at 10s leave 2"
-                (expectSaid 3 70 SwimCause.None "No problem is known")
+                (expectSaid 3 70 SwimCause.None "show no problem")
 
             testRuns
                 "survivors that hear each other are not cut off"

@@ -140,7 +140,8 @@ let tests =
 
                 Expect.equal
                     printed.Output
-                    "No problem is known with 10.0.0.1:2. There was trouble with 10.0.0.1:3.\n"
+                    ($"The observations of {trace} show no problem with 10.0.0.1:2. There was trouble with 10.0.0.1:3. "
+                     + "A member knows only what it has observed since it started, so run 'swim doctor' to check the whole cluster.\n")
                     "and which ones those are"
 
             long
@@ -262,7 +263,15 @@ let tests =
                     (Tool.succeed $"members --agent {first.Url}").Output.Split("web-2").Length = 3)
 
                 let why words = Tool.run $"why {words} --agent {first.Url}"
-                let healthy = $"No problem is known with web-1 ({first.EndPoint})."
+
+                let healthy =
+                    $"The observations of web-1 ({first.EndPoint}) show no problem with web-1 ({first.EndPoint})."
+
+                Expect.stringContains
+                    (Tool.succeed $"why --agent {first.Url}").Output
+                    $"in the view of web-1 ({first.EndPoint})"
+                    "the list names who was asked"
+
                 Expect.stringStarts (why "web-1").Output healthy "by name"
                 Expect.stringStarts (why first.EndPoint).Output healthy "by address"
                 let lists = $"swim members --agent {first.Url} lists those that there are"

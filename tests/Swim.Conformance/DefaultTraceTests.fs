@@ -75,6 +75,13 @@ let private wanted: (string * (Step -> bool)) list =
         "R14.9 a Down that a contact keeps out of the backlog",
         (fun step ->
             text "contact" step.Before = "True" && has "notes" "down" step && not (changes "up" step))
+        "R14.13 a watcher that asks helpers", (fun step -> step.Op = "SuspectCrash" && sends "pingreq" step)
+        "R14.13 a watcher without a helper", (fun step -> step.Op = "SuspectCrash" && has "notes" "down" step)
+        "R14.13 a helper that agrees", (fun step -> step.Op = "PortClosed" && has "notes" "down" step)
+        "R14.12 a closed port that proves nothing",
+        (fun step -> step.Op = "PortClosed" && not (changes "mem" step))
+        "R8.8 an update that is passed on at once", (fun step -> step.Op = "PassOn" && sends "gossip" step)
+        "R8.8 a shared item that is passed on at once", (fun step -> step.Op = "PassOn" && sends "items" step)
         "R13.3 a member that refutes its Down",
         (fun step -> receives "turnundead" step && has "changes" "selfrefuted" step)
         "R13.3 a Down that a refutation replaces", isRevived

@@ -116,6 +116,26 @@ let defaultRuns: (string * uint64 * Scenario) list =
                 1.6, ScenarioAction.Crash 4
                 10.0, ScenarioAction.Heal
             ]
+        // No member watches another, so a probe fails before the closed port counts.
+        "lan-closed-port",
+        21UL,
+        { preset lan 3 6.0 [ 1.5, ScenarioAction.Crash 3 ] with
+            FastCrashDetection = true
+        }
+        // Members 4 and 5 crash together, then member 3, and then member 2, for which no helper is left. `hostRequests` has the watch and the relay.
+        "lan-watch",
+        20UL,
+        preset
+            lan
+            5
+            4.0
+            [
+                1.5, ScenarioAction.Share(2, SharedItemKind.State, "colour", 8)
+                2.5, ScenarioAction.Crash 4
+                2.5, ScenarioAction.Crash 5
+                3.2, ScenarioAction.Crash 3
+                3.7, ScenarioAction.Crash 2
+            ]
         "local-leave",
         13UL,
         preset
@@ -141,6 +161,34 @@ let defaultRuns: (string * uint64 * Scenario) list =
         16UL,
         preset { local with RemoveDownAfter = seconds 0.5 } 3 16.0 [ 1.5, ScenarioAction.Split [ [ 3 ] ] ]
     ]
+
+/// An event that a host gives to its member, with the time and the number of that member.
+type private HostRequest = TimeSpan * int * Event<NodeIdentity>
+
+/// The simulator has no host that watches a member (R14.13) or has news passed on (R8.8), so a run gets these events from a script.
+let private hostRequests (name: string) : HostRequest list =
+    let identityOf (number: int) : NodeIdentity = IdentityScheme.node.Identity number 1
+
+    let detect (time: float) (target: int) (helper: int) : HostRequest list =
+        [
+            seconds time, 1, CrashSuspected(identityOf target)
+            seconds (time + 0.02), helper, PortReportedClosed(identityOf target)
+            seconds (time + 0.02), helper, PassOnNews
+            seconds (time + 0.03), 1, PassOnNews
+        ]
+
+    if name = "lan-watch" then
+        [
+            seconds 1.51, 1, PassOnNews
+            // No other member has failed to reach member 4 yet, so this report changes nothing.
+            seconds 2.51, 3, PortReportedClosed(identityOf 4)
+            yield! detect 2.52 4 2
+            yield! detect 2.57 5 3
+            yield! detect 3.22 3 2
+            seconds 3.72, 1, CrashSuspected(identityOf 2)
+        ]
+    else
+        []
 
 /// All runs that are kept in `spec/vectors`.
 let runs: (string * uint64 * Scenario) list = focaRuns @ defaultRuns
@@ -170,7 +218,12 @@ let randomRun (randomSeed: int) : Scenario =
     }
 
 /// Runs a scenario and writes its trace; how many lines it has.
-let write (randomSeed: uint64) (scenario: Scenario) (output: Stream) : int =
+let private write
+    (randomSeed: uint64)
+    (scenario: Scenario)
+    (requests: HostRequest list)
+    (output: Stream)
+    : int =
     let writer = TraceWriter<NodeIdentity>(output, nameOf)
 
     let observer =
@@ -187,6 +240,11 @@ let write (randomSeed: uint64) (scenario: Scenario) (output: Stream) : int =
 
     let world = World(IdentityScheme.node, scenario, randomSeed, observer, StepRunner())
     world.Begin()
+
+    for time, number, event in requests do
+        world.RunUntil time
+        world.Nodes[number - 1].Handle event
+
     world.RunUntil scenario.Length
     writer.Lines
 
@@ -194,7 +252,7 @@ let write (randomSeed: uint64) (scenario: Scenario) (output: Stream) : int =
 let traceOf (name: string) : byte[] =
     let _, randomSeed, scenario = runs |> List.find (fun (other, _, _) -> other = name)
     use output = new MemoryStream()
-    write randomSeed scenario output |> ignore
+    write randomSeed scenario (hostRequests name) output |> ignore
     output.ToArray()
 
 let private fileOf folder name = Path.Combine(folder, $"trace-{name}.jsonl.gz")
@@ -227,4 +285,4 @@ let writeRandom (folder: string) (first: int) (last: int) : unit =
     for randomSeed in first..last do
         let own = Directory.CreateDirectory(Path.Combine(folder, $"random-{randomSeed}"))
         use file = File.Create(Path.Combine(own.FullName, "members.trace.jsonl"))
-        printfn "%s: %d lines" own.Name (write (uint64 randomSeed) (randomRun randomSeed) file)
+        printfn "%s: %d lines" own.Name (write (uint64 randomSeed) (randomRun randomSeed) [] file)

@@ -29,6 +29,12 @@ type TraceStep =
     | Nack of origin: ModelId * number: uint32
     /// R14.4: the host reports whether it runs on time.
     | Health of isHealthy: bool
+    /// R14.12: the host reports a closed port. The link has a fault if the last answered probe of that member needed helpers.
+    | PortClosed of peer: ModelId * hasLinkFault: bool
+    /// R14.13: the host reports the closed ports of a watched member, and these helpers are asked to check them too.
+    | SuspectCrash of peer: ModelId * hasLinkFault: bool * helpers: int list
+    /// R8.8: fresh news is passed on, and these members get the updates.
+    | PassOn of int list
     /// R16: a sync may begin.
     | Sync
     /// R17: the caller does something with a shared item.
@@ -153,6 +159,8 @@ module TraceStep =
         | StreamFailed _ when not rules.Config.Syncs -> TraceStep.Nothing
         | StreamFailed _
         | PortReportedClosed _
+        | CrashSuspected _
+        | PassOnNews
         | Share _
         | AnswerEvent _
         | ChangeState _
@@ -192,6 +200,10 @@ module TraceStep =
         let sent (kind: MessageKind) : int list = receivers name kind effects
         let isWaiting = before.Probe.Target.IsSome && not before.Probe.Answered
 
+        let hasLinkFault (peer: 'Id) : bool =
+            let position = MemberTable.findActive rules.Identities peer before.Members
+            position >= 0 && before.Members.Rows[position].LinkFaults > 0uy
+
         match event with
         | TimerFired(ProbeRandomMember token) when token = before.Token -> ofProbePeriod name after effects
         | TimerFired(SendIndirectProbe(probed, token)) when token = before.Token && isWaiting ->
@@ -207,6 +219,10 @@ module TraceStep =
         | ChangeState(StateChange.Fetch, _)
         | StreamFailed _ -> TraceStep.Sync
         | HealthObserved isHealthy -> TraceStep.Health isHealthy
+        | PortReportedClosed peer -> TraceStep.PortClosed(name peer, hasLinkFault peer)
+        | CrashSuspected peer ->
+            TraceStep.SuspectCrash(name peer, hasLinkFault peer, sent MessageKind.PingReq)
+        | PassOnNews -> TraceStep.PassOn(sent MessageKind.Gossip)
         | PacketReceived _
         | TimerFired _
         | AnnounceTo _
@@ -216,7 +232,6 @@ module TraceStep =
         | ReuseDownIdentity
         | ApplyMany _
         | BroadcastNow
-        | PortReportedClosed _
         | BroadcastAccepted _
         | BroadcastsHandled -> ofStep name rules before event effects
         // All other events are about shared items, and the model checks that they change nothing that it knows.

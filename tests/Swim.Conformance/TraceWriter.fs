@@ -151,6 +151,18 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
         List.iter (fun (address: int) -> json.WriteStringValue(string address)) addresses
         json.WriteEndArray()
 
+    let writeReport (peer: ModelId) (hasLinkFault: bool) (helpers: int list option) : unit =
+        json.WriteStartObject()
+        json.WritePropertyName "peer"
+        writeId peer
+        json.WriteBoolean("hasLinkFault", hasLinkFault)
+
+        for addresses in Option.toList helpers do
+            json.WritePropertyName "helpers"
+            writeAddresses addresses
+
+        json.WriteEndObject()
+
     let writeArgument (isDefault: bool) (step: TraceStep) (event: Event<'Id>) =
         json.WritePropertyName "argument"
 
@@ -170,6 +182,9 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
             json.WriteNumber("n", number)
             json.WriteEndObject()
         | TraceStep.Health isHealthy, _ -> json.WriteBooleanValue isHealthy
+        | TraceStep.PortClosed(peer, hasLinkFault), _ -> writeReport peer hasLinkFault None
+        | TraceStep.SuspectCrash(peer, hasLinkFault, helpers), _ ->
+            writeReport peer hasLinkFault (Some helpers)
         | TraceStep.Probe(failed, target), _ ->
             json.WriteStartObject()
             json.WritePropertyName "failed"
@@ -192,6 +207,7 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
         | TraceStep.Unbury address, _ -> json.WriteStringValue(string address)
         | TraceStep.AnnounceTo addresses, _
         | TraceStep.AnnounceDown addresses, _
+        | TraceStep.PassOn addresses, _
         | TraceStep.Gossip addresses, _ -> writeAddresses addresses
         | TraceStep.Announce id, _
         | TraceStep.Assume id, _ -> writeId id
@@ -211,6 +227,9 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
         | TraceStep.ProbePeriod _ -> "Probe"
         | TraceStep.Nack _ -> "Nack"
         | TraceStep.Health _ -> "Health"
+        | TraceStep.PortClosed _ -> "PortClosed"
+        | TraceStep.SuspectCrash _ -> "SuspectCrash"
+        | TraceStep.PassOn _ -> "PassOn"
         | TraceStep.Sync -> "Sync"
         | TraceStep.Share -> "Share"
         | TraceStep.SendIndirectProbe _ -> "SendIndirectProbe"
@@ -250,6 +269,7 @@ type TraceWriter<'Id when 'Id: equality>(output: Stream, name: 'Id -> ModelId) =
         match step with
         | TraceStep.Nothing
         | TraceStep.Gossip _
+        | TraceStep.PassOn _
         | TraceStep.AnnounceDown _
         | TraceStep.Sync
         | TraceStep.Share -> effects |> Seq.forall (fun effect -> not (effect.IsSend || effect.IsNotify))

@@ -239,13 +239,14 @@ let private operation (dice: Dice) (core: CheckedMember) : Event<TestId> =
             )
         ]
 
-/// R14.12: a report of a closed port. Mostly it is about a suspect, whether its probe has just failed, failed long ago, or never has.
+/// R14.12, R14.13: a report of closed ports. Mostly it is about a suspect, whether its probe has just failed, failed long ago, or never has.
 let private closedPort (dice: Dice) (core: CheckedMember) : Event<TestId> =
     match
         State.activeMembers core.State
         |> Seq.filter (fun one -> one.Status = MemberStatus.Suspect)
         |> List.ofSeq
     with
+    | _ when dice.Chance 30 -> CrashSuspected(named dice core)
     | suspects when not suspects.IsEmpty && dice.Chance 80 -> PortReportedClosed (dice.Pick suspects).Identity
     | _ -> PortReportedClosed(named dice core)
 
@@ -313,5 +314,9 @@ let step (dice: Dice) (core: CheckedMember) : Event<TestId> * Effect<TestId> lis
         let timer = timer dice core
         TimerFired timer, core.Fire timer
     | roll ->
-        let event = if roll < 84 then closedPort dice core else operation dice core
+        let event =
+            if roll < 84 then closedPort dice core
+            elif roll < 86 then PassOnNews
+            else operation dice core
+
         event, core.Step event

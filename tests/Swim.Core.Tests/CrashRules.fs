@@ -1,4 +1,4 @@
-/// R14.12: a closed port ends a suspicion.
+/// R14.12, R14.13: closed ports begin and end a suspicion.
 module Swim.Core.Tests.CrashRules
 
 open Expecto
@@ -36,6 +36,13 @@ let private expectIgnored (core: CheckedMember) (peer: TestId) why =
 
 let private isSpread (core: CheckedMember) (peer: TestId) =
     Seen.backlog core |> List.exists (fun (update, _) -> update = MemberRecord.down peer 0us)
+
+let private watched = Given.peer 2
+
+/// The packet with which the member 3 asks for a check of the ports of `watched`.
+let private request records number = Given.fromWith records (Given.peer 3) (Message.pingReq watched number)
+
+let private accusation = MemberRecord.accused watched 0us (Given.peer 3)
 
 let tests =
     testList
@@ -139,4 +146,54 @@ let tests =
                 core.Step(Given.apply [ MemberRecord.accused target 0us other ]) |> ignore
                 core.Step(PortReportedClosed target) |> ignore
                 Expect.isTrue (isSpread core target) "the report may take a second"
+
+            testCase "R14.13 the closed ports of a watched member make it Suspect, and helpers are asked"
+            <| fun () ->
+                let core = amongFive config
+                let effects = core.Step(CrashSuspected watched)
+                let event = Seen.wholeEvents effects |> List.exactlyOne
+
+                Expect.equal
+                    (event.Kind, event.Cause)
+                    (SwimEventKind.MemberSuspected, ChangeCause.ClosedPort)
+                    "not Down"
+
+                Expect.equal
+                    (Seen.receivers (Message.pingReq watched 0u) effects |> List.sort)
+                    [ 3; 4; 5 ]
+                    "all others"
+
+                expectIgnored core watched "our own report is no agreement"
+
+            testCase "R14.13 a helper that finds the port closed too declares the member Down"
+            <| fun () ->
+                let core = amongFive config
+                core.Step(request [ accusation ] 0u) |> ignore
+                core.Step(PortReportedClosed watched) |> ignore
+                Expect.isTrue (isSpread core watched) "two members agree"
+
+            testCase "R14.13 a helper needs the watcher's request and a standing suspicion"
+            <| fun () ->
+                let core = amongFive config
+                core.Step(request [ accusation ] 7u) |> ignore
+                expectIgnored core watched "the request is that of a probe"
+                core.Step(request [ MemberRecord.alive watched 1us ] 0u) |> ignore
+                expectIgnored core watched "it has refuted"
+                let counting = amongFive { config with Syncs = false }
+                counting.Step(request [ accusation ] 0u) |> ignore
+                expectIgnored counting watched "without syncs, a probe can have the number 0"
+
+            testCase "R14.13 without a third member the watcher decides alone"
+            <| fun () ->
+                let core = Given.knowingWith config [ Given.alive 2 ]
+                core.Step(CrashSuspected watched) |> ignore
+                Expect.equal core.State.Connection ConnectionState.Idle "the other member is Down"
+
+            testCase "R14.13 a watcher that runs late, or whose Down would be final, suspects nobody"
+            <| fun () ->
+                let late = amongFive config
+                late.Step(HealthObserved false) |> ignore
+                Expect.isEmpty (late.Step(CrashSuspected watched)) "an answer may wait unread"
+                let final = amongFive { config with DownIsFinal = true }
+                Expect.isEmpty (final.Step(CrashSuspected watched)) "a mistake could not be refuted"
         ]

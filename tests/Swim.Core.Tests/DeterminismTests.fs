@@ -42,6 +42,24 @@ let tests =
                         Expect.equal (List.ofSeq repeated) effects $"effects, random seed {randomSeed}"
                         Expect.equal (Digest.ofState state) (Digest.ofState after) $"random seed {randomSeed}"
 
+            testCase "a state prints its member and the first ten records"
+            <| fun () ->
+                let print records =
+                    let struct (state, _) =
+                        Protocol.step
+                            (Given.rules Given.simple)
+                            (State.create Given.me 1UL)
+                            (Given.restore records)
+
+                    $"%A{state}"
+
+                Expect.equal
+                    (print [ Given.suspect 2 ])
+                    "1.1, incarnation 0, Active, members: [2.1 Suspect]"
+                    "one"
+
+                Expect.stringEnds (print (List.map Given.alive [ 2..13 ])) " Alive, 2 more]" "twelve"
+
             testCase "fifty old states of a long trace stay as they were"
             <| fun () ->
                 let dice = Dice(77UL)

@@ -28,6 +28,7 @@ let private all =
             RollCallRules.tests
             PatienceRules.tests
             CrashRules.tests
+            RelayRules.tests
             SizingRules.tests
             SyncRules.tests
             CorrectionRules.tests

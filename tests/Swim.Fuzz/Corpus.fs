@@ -14,7 +14,7 @@ let private inputs (folder: string) : (string * byte[]) list =
     if Directory.Exists folder then
         Directory.GetFiles folder
         |> Array.sort
-        |> Array.map (fun path -> nonNull (Path.GetFileNameWithoutExtension path), File.ReadAllBytes path)
+        |> Array.map (fun path -> Path.GetFileNameWithoutExtension path, File.ReadAllBytes path)
         |> List.ofArray
     else
         []

@@ -15,7 +15,7 @@ let private copy (source: string) (target: string) =
     Directory.CreateDirectory target |> ignore
 
     for path in Directory.GetFiles source do
-        File.Copy(path, Path.Combine(target, nonNull (Path.GetFileName path)), true)
+        File.Copy(path, Path.Combine(target, Path.GetFileName path), true)
 
 /// Words for afl-fuzz: the identities that states know, so that it need not come upon them by chance.
 let private writeWords (path: string) =

@@ -44,7 +44,7 @@ let sourceFiles (library: string) : string[] =
 let projectName (library: string) : string =
     if library = "Swim.Core" then $"{library}.fsproj" else $"{library}.csproj"
 
-let builtFolder (library: string) : string = $"{root}/tests/{library}.Tests/bin/Debug/net10.0"
+let builtFolder (library: string) : string = $"{root}/tests/{library}.Tests/bin/Debug/net11.0"
 
 /// A built suite that has the library and the oldest packages. Other suites may bring newer packages, and a library that is compiled
 /// against those does not load in the remaining suites.
@@ -65,7 +65,7 @@ let mutatedLibraries: Map<string, string> =
                         library, defaultArg (tryFindPlainSuite library) trial.Suite
         ]
 
-let copyFolder (library: string) : string = $"{room}/{library}.Tests/Debug/net10.0"
+let copyFolder (library: string) : string = $"{room}/{library}.Tests/Debug/net11.0"
 
 /// Leaves a file alone if it has this text already, so that the next run need not compile it again.
 let write (path: string) (text: string) : unit =
@@ -135,14 +135,14 @@ let writeCoreProject (library: string) (suite: string) : unit =
         $"{room}/{library}/{projectName library}"
         $"""<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <GenerateAssemblyInfo>false</GenerateAssemblyInfo>
     <DisableImplicitFSharpCoreReference>true</DisableImplicitFSharpCoreReference>
     <Optimize>true</Optimize>
     <Tailcalls>false</Tailcalls>
   </PropertyGroup>
   <ItemGroup>
-    <Compile Include="{folder}/obj/Debug/net10.0/{library}.AssemblyInfo.fs" />
+    <Compile Include="{folder}/obj/Debug/net11.0/{library}.AssemblyInfo.fs" />
     <Compile Include="{String.Join(';', sources)}" />
     <Reference Include="{builtFolder suite}/FSharp.Core.dll;{builtFolder suite}/Swim.TestKit.dll" Private="false" />
   </ItemGroup>
@@ -158,7 +158,7 @@ let writeProject (library: string) (suite: string) : unit =
         $"{room}/{library}/{library}.csproj"
         $"""<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
-    <TargetFramework>net10.0</TargetFramework>
+    <TargetFramework>net11.0</TargetFramework>
     <Nullable>annotations</Nullable>
     <GenerateAssemblyInfo>false</GenerateAssemblyInfo>
     <EnableDefaultItems>false</EnableDefaultItems>
@@ -169,7 +169,7 @@ let writeProject (library: string) (suite: string) : unit =
   <ItemGroup>
     <FrameworkReference Include="Microsoft.AspNetCore.App" />
     <Compile Include="{String.Join(';', sources)}" />
-    <Compile Include="{folder}/obj/Debug/net10.0/Swim.*.cs" />
+    <Compile Include="{folder}/obj/Debug/net11.0/Swim.*.cs" />
     <EmbeddedResource Include="{folder}/page/*" LogicalName="%%(Filename)%%(Extension)" />
     <Reference Include="{built}/*.dll" Exclude="{built}/{library}.dll;{built}/*Test*.dll" Private="false" />
     <Reference Include="{built}/Swim.TestKit.dll" Private="false" />
@@ -207,7 +207,7 @@ let copySuite (suite: string) : unit =
     for file in Directory.GetFiles(builtFolder suite) do
         let name = Path.GetFileName file
         let library = Path.GetFileNameWithoutExtension file
-        let mutated = $"{room}/{library}/bin/Debug/net10.0/{name}"
+        let mutated = $"{room}/{library}/bin/Debug/net11.0/{name}"
         let isMutated = mutatedLibraries.ContainsKey library && name.EndsWith ".dll"
         File.Copy((if isMutated then mutated else file), $"{folder}/{name}", true)
 

@@ -39,7 +39,7 @@ let private mutantTest (number: int, mutant: Mutants.Mutant) =
         let isConfirmed = mutant.Rule.StartsWith "R14" || mutant.Rule.StartsWith "R15"
 
         let steps =
-            if mutant.Rule = "R14.12" then crashSteps
+            if mutant.Rule = "R14.12" || mutant.Rule = "R14.13" then crashSteps
             elif isConfirmed then confirmedSteps
             else steps
 

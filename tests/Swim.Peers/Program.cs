@@ -5,15 +5,10 @@ using Swim.Peers;
 
 if (
     args
-    is not [
-        ("swim" or "swim-fast" or "akka" or "orleans" or "empty")
-        and var system,
-        var portText,
-        var seedText,
-    ]
+    is not [("swim" or "akka" or "orleans" or "empty") and var system, var portText, var seedText, var key]
 )
 {
-    Console.Error.WriteLine("usage: Swim.Peers swim|swim-fast|akka|orleans|empty PORT SEED_PORT");
+    Console.Error.WriteLine("usage: Swim.Peers swim|akka|orleans|empty PORT SEED_PORT SWIM_KEY");
     return 2;
 }
 
@@ -29,7 +24,7 @@ new Thread(ExitAtEndOfInput) { IsBackground = true }.Start();
 await (
     system switch
     {
-        "swim" or "swim-fast" => SwimMember.RunAsync(builder, port, seedPort, system == "swim-fast", Print),
+        "swim" => SwimMember.RunAsync(builder, port, seedPort, key, Print),
         "akka" => AkkaMember.RunAsync(builder, port, seedPort, Print),
         "orleans" => OrleansMember.RunAsync(builder, port, seedPort, Print),
         _ => builder.Build().RunAsync(),

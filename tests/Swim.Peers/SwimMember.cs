@@ -4,14 +4,14 @@ using Swim.Host;
 
 namespace Swim.Peers;
 
-/// <summary>A member of Swim with the default settings, or with fast crash detection.</summary>
+/// <summary>A member of Swim with the default settings and a key.</summary>
 internal static class SwimMember
 {
     public static async Task RunAsync(
         HostApplicationBuilder builder,
         int port,
         int seedPort,
-        bool detectsCrashesFast,
+        string key,
         Action<int, int> print
     )
     {
@@ -19,8 +19,7 @@ internal static class SwimMember
         {
             options.Bind = $"127.0.0.1:{port}";
             options.Seeds.Add($"127.0.0.1:{seedPort}");
-            options.AcknowledgedChecks.Add("no-key");
-            options.FastCrashDetection = detectsCrashesFast;
+            options.Keys.Add(key);
         });
         using var host = builder.Build();
         await host.StartAsync();

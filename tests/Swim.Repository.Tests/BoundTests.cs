@@ -29,7 +29,7 @@ public sealed class BoundTests
         // They end with a token that was cancelled, or with the member.
         "ClusterOwnership.cs: _following",
         "JobLimit.cs: job()",
-        "JobRunner.cs: driver.Shared._ended.Task",
+        "JobRunner.cs: driver.Shared.Ended",
         "SwimNode.cs: _readers.FirstActive",
         "SwimService.Sharing.cs: _started.Task",
         "ServiceDirectory.cs: _started.Task",

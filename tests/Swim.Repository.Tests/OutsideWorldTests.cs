@@ -6,7 +6,7 @@ public sealed class OutsideWorldTests
     // A type, or a namespace and all below it, and exactly the rooms that use it.
     private static readonly Dictionary<string, string[]> SystemUsedBy = new()
     {
-        ["System.Net.Sockets.Socket"] = ["Swim.Cli/Agent", "Swim.Host/Sockets"],
+        ["System.Net.Sockets.Socket"] = ["Swim.Cli/Agent", "Swim.Host/Sockets", "Swim.Yarp/Sending"],
         // The others only name families of addresses, and causes of failures.
         ["System.Net.Sockets"] =
         [
@@ -15,9 +15,11 @@ public sealed class OutsideWorldTests
             "Swim.Cli/Agent",
             // Its generated JSON code lists all types that an endpoint has.
             "Swim.Foca/.",
+            "Swim.Host/Member",
             "Swim.Host/Sockets",
             // It catches the error for a name that DNS does not know.
             "Swim.ServiceDiscovery/.",
+            "Swim.Yarp/Sending",
         ],
         ["DnsClient"] = ["Swim.Host/Sockets"],
         ["System.Net.Dns"] = ["Swim.Host/Sockets", "Swim.ServiceDiscovery/."],

@@ -7,7 +7,7 @@ namespace Swim.Repository.Tests;
 
 /// <summary>
 /// A class that replaces one of Microsoft's inherits each virtual method that a later .NET adds, and the default body of that method may bypass a
-/// guarantee. So each inherited one is listed with its reason. <c>.ci/net11</c> runs these tests with the next version of .NET.
+/// guarantee. So each inherited one is listed with its reason.
 /// </summary>
 public sealed class OverrideTests
 {

@@ -15,14 +15,15 @@ public sealed class PortabilityTests
         Assert.Equal("major", (string?)sdk["rollForward"]);
     }
 
-    /// <summary>The first SDK of a major version gives a new F# project the FSharp.Core of its own number.</summary>
+    /// <summary>The SDK 11.0.100 gives a new F# project FSharp.Core 11.0.101, so the two versions change together.</summary>
     [Fact]
     public void The_core_needs_no_later_FSharp_Core_than_the_oldest_SDK_brings()
     {
         var sdk = (string?)JsonNode.Parse(RepositoryFiles.Read("global.json"))!["sdk"]!["version"];
 
+        Assert.Equal("11.0.100", sdk);
         Assert.Contains(
-            $"""Include="FSharp.Core" Version="{sdk}" """,
+            """Include="FSharp.Core" Version="11.0.101" """,
             RepositoryFiles.Read("Directory.Packages.props")
         );
     }

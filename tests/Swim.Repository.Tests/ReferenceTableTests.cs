@@ -194,6 +194,8 @@ public sealed class ReferenceTableTests
     private static string Typed(object value) =>
         value switch
         {
+            TimeSpan time when time == TimeSpan.MaxValue => "TimeSpan.MaxValue",
+            TimeSpan time when time == Timeout.InfiniteTimeSpan => "none",
             TimeSpan { TotalSeconds: > 0 and < 1 } time => $"{Shown(time.TotalMilliseconds)}ms",
             TimeSpan { Seconds: 0 } time => $"{Shown(time.TotalMinutes)}m",
             TimeSpan time => $"{Shown(time.TotalSeconds)}s",

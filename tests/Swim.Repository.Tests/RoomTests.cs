@@ -127,7 +127,7 @@ public sealed class RoomTests
         ["Ownership"] = ["Members", "Placement"],
         ["Leases"] = ["Members"],
         ["Jobs"] = ["Leases", "Members"],
-        ["Workers"] = ["Jobs", "Leases", "Placement"],
+        ["Workers"] = ["Members", "Jobs", "Leases", "Placement"],
         ["Hosting"] = ["Jobs", "Ownership", "Workers"],
     };
 

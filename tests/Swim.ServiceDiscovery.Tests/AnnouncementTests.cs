@@ -9,16 +9,11 @@ namespace Swim.ServiceDiscovery.Tests;
 /// <summary>What a service says of itself with one line.</summary>
 public sealed class AnnouncementTests
 {
-    [Fact]
-    public async Task The_addresses_of_the_server_are_those_of_the_service()
+    [Theory, InlineData("http://127.0.0.1:0"), InlineData("http://0.0.0.0:0")]
+    public async Task The_addresses_of_the_server_are_those_of_the_service(string url)
     {
         await using var peers = new Peers();
-        await using var app = Create(
-            peers,
-            builder => builder.AnnounceService("catalog"),
-            "http://127.0.0.1:0",
-            "http://0.0.0.0:0"
-        );
+        await using var app = Create(peers, builder => builder.AnnounceService("catalog"), url);
         await app.StartAsync(Deadline.Token);
         var listening = app
             .Services.GetRequiredService<IServer>()

@@ -30,21 +30,20 @@ public sealed class PortTests
         using var client = new HttpClient();
         Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(api, Deadline.Token)).StatusCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await client.GetAsync(grpc, Deadline.Token)).StatusCode);
-        Assert.Empty(server.Entries(11));
     }
 
     [Fact]
     public async Task A_server_that_speaks_only_grpc_keeps_its_plain_name()
     {
         await using var peers = new Peers();
-        await using var server = await StartWithEndpointsAsync(
-            peers,
-            swim => swim.AnnounceService("catalog"),
-            "Http2",
-            "Http2"
-        );
+        await using var server = await Server.StartAsync(peers, (builder, swim) =>
+        {
+            swim.AnnounceService("catalog");
+            builder.Configuration["Kestrel:Endpoints:Grpc:Url"] = "http://127.0.0.1:0";
+            builder.Configuration["Kestrel:Endpoints:Grpc:Protocols"] = "Http2";
+        });
 
-        Assert.Equal(string.Join(' ', server.App.Urls), server.Tags["service.catalog"]);
+        Assert.Equal(server.App.Urls.Single(), server.Tags["service.catalog"]);
     }
 
     [Fact]
@@ -65,13 +64,21 @@ public sealed class PortTests
         Assert.Equal(server.App.Urls.Last(), server.Tags["service._grpc.stock"]);
     }
 
-    [Fact]
-    public async Task Several_ports_whose_protocols_are_not_known_cause_a_warning()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Several_ports_whose_purposes_are_not_known_fail_the_start(bool areConfigured)
     {
         await using var peers = new Peers();
-        await using var server = await Server.StartAsync(peers, (builder, swim) =>
+        await using var server = Server.Create(peers, (builder, swim) =>
         {
             swim.AnnounceService("catalog");
+
+            if (areConfigured)
+            {
+                builder.Configuration["Kestrel:Endpoints:Api:Url"] = "http://127.0.0.1:0";
+                builder.Configuration["Kestrel:Endpoints:Admin:Url"] = "http://127.0.0.1:0";
+                return;
+            }
+
             builder.WebHost.ConfigureKestrel(kestrel =>
             {
                 kestrel.Listen(IPAddress.Loopback, 0);
@@ -79,7 +86,10 @@ public sealed class PortTests
             });
         });
 
-        Assert.Contains(string.Join(", ", server.App.Urls), await server.LogsAsync(11));
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            server.StartAsync(Deadline.Token)
+        );
+        Assert.Contains(string.Join(", ", server.App.Urls), error.Message);
     }
 
     private static Task<Server> StartWithEndpointsAsync(

@@ -79,8 +79,8 @@ public sealed class ForgottenCallTests
     [InlineData(null, typeof(SwimRateLimit), null)]
     [InlineData("AddClusterRateLimits()", typeof(SwimRateLimitExtensions), "AddSwimFixedWindowLimiter")]
     [InlineData(null, typeof(SwimRateLimitExtensions), "AddClusterRateLimits")]
-    public async Task An_application_that_uses_a_feature_without_adding_it_is_told_the_call(
-        string? advice,
+    public async Task An_application_that_uses_a_feature_without_adding_it_does_not_start(
+        string? call,
         Type used,
         string? called
     )
@@ -90,9 +90,27 @@ public sealed class ForgottenCallTests
         host.Builder.Environment.ApplicationName = LoadAssemblyThatUses(used, called);
         host.AddMember();
 
-        var warnings = await WarningsOfAsync(host);
+        var error = await Record.ExceptionAsync(() => host.StartAsync(Deadline.Token));
 
-        Assert.Equal(advice is null ? [] : [true], warnings.Select(text => text.Contains(advice!)));
+        Assert.Equal(call is null, error is null);
+        Assert.Contains(call ?? "", error?.Message ?? "");
+        await host.EndAsync(stops: error is null);
+    }
+
+    [Theory]
+    [InlineData("no-presence", typeof(ISwimPresence), "IsOnlineAsync")]
+    [InlineData("no-rate-limits", typeof(SwimRateLimitExtensions), "AddSwimFixedWindowLimiter")]
+    public async Task An_application_starts_without_a_feature_whose_check_it_has_acknowledged(
+        string id,
+        Type used,
+        string called
+    )
+    {
+        await using var host = new TestHost();
+        host.Builder.Environment.ApplicationName = LoadAssemblyThatUses(used, called);
+        host.AddMember().Configure(options => options.AcknowledgedChecks.Add(id));
+
+        Assert.Empty(await WarningsOfAsync(host));
         Assert.Null(host.Services.GetService<ISwimPresence>());
     }
 

@@ -205,7 +205,32 @@ function withholdUpdate({ after, out }) {
   return index >= 0 && Boolean(out[0].ups.splice(index, 1));
 }
 
+/// Leaves out the first of these receivers and its packets, so that only their number is wrong.
+function skipReceiver(line, receivers) {
+  const skipped = receivers.shift();
+  line.out = line.out.filter(({ dst }) => dst[0] !== skipped);
+  return skipped !== undefined;
+}
+
+/// The fields of the host's reports of closed ports. A report that changes nothing would change nothing with another argument either.
+const reportFields = (op) => {
+  const counting = (change) => isOp(op, (line, { matters }) => matters && change(line));
+  return [
+    [`op ${op}`, counting((line) => Boolean(Object.assign(line, { op: "Nothing", argument: null })))],
+    [`argument of ${op}: generation`, counting(({ argument }) => set(argument.peer, 1, more))],
+    [`argument of ${op}: hasLinkFault`, counting(({ argument }) => set(argument, "hasLinkFault", not))],
+  ];
+};
+
 const DEFAULT_FIELDS = [
+  ...["PortClosed", "SuspectCrash"].flatMap(reportFields),
+  ["a watcher that asks too few helpers", isOp("SuspectCrash", (line) => skipReceiver(line, line.argument.helpers))],
+  ["a watcher that asks with the number of a probe", isOp("SuspectCrash", ({ out }) => set(out.find(({ k }) => k === "pingreq"), "n", more))],
+  ["a Down without a helper's agreement", isOp("SuspectCrash", (line) => declareDown(line, "suspect"))],
+  ["a Down by a closed port alone", isOp("PortClosed", (line) => declareDown(line, "alive"))],
+  ["argument of PassOn: another", isOp("PassOn", ({ argument }) => set(argument, 0, elsewhere))],
+  ["news for one neighbour only", isOp("PassOn", (line) => line.argument.length > 1 && skipReceiver(line, line.argument))],
+  ["a relay without its update", isOp("PassOn", (line) => line.argument.length > 0 && withholdUpdate(line))],
   ["argument of Start: confirmations", isOp("Start", ({ argument }, { awaitsVotes }) =>
     awaitsVotes && set(argument, "confirmations", () => 0))],
   ["argument of Probe: n", isOp("Probe", ({ argument }) => argument.target !== null && set(argument, "n", more))],

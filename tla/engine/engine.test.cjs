@@ -173,6 +173,16 @@ test("a host sends a Ping or an Announce without a step only if it has nothing b
   assert.ok(!hostCanSend({ ...state, inc: 1 }, ping));
 });
 
+test("a host opens a watch without a step, and gossips without one only that it has left", () => {
+  const state = { id: ["a", 1], inc: 2, left: false };
+  const watch = { k: "ping", n: 2, src: ["a", 1], si: 2, dst: ["b", 1], ups: [["a", 1, 2, "alive", null]] };
+  const gossip = { ...watch, k: "gossip", n: 0 };
+  assert.ok(hostCanSend(state, watch));
+  assert.ok(hostCanSend({ ...state, left: true }, { ...gossip, ups: [["a", 1, 65_535, "down", null]] }));
+  assert.ok(!hostCanSend(state, gossip));
+  assert.ok(!hostCanSend({ ...state, left: true }, { ...gossip, ups: [["c", 1, 0, "down", null]] }));
+});
+
 test("the long Ping of a host can be followed in a trace of foca's rules", () => {
   const own = ["a", 1, 0, "down"];
   const ping = { k: "ping", src: ["a", 1], si: 0, dst: ["b", 1], ups: [own, own, own] };

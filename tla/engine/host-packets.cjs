@@ -7,8 +7,8 @@
 /** @typedef {{ id: Identity, inc: number, left: boolean }} State */
 /** @typedef {{ k: string, n?: number, src: Identity, si: number, dst: Identity, to?: unknown, ups: Update[] }} Packet */
 
-// The Pings of a host have the numbers 0 and 1, and those of probes are random. A trace of foca's rules has no such numbers.
-const MAX_HOST_PING = 1;
+// The Pings of a host have the numbers 0 to 2, and those of probes are random. A trace of foca's rules has no such numbers.
+const MAX_HOST_PING = 2;
 
 /** @type {(one: Identity | Update, other: Identity) => boolean} */
 const isSame = (one, other) => one[0] === other[0] && one[1] === other[1];
@@ -36,8 +36,10 @@ function hostCanSend(state, packet) {
   switch (packet.k) {
     case "announce": // It greets a newcomer, checks a closed port (R16.10), or tells a seed of its leave (R17.8).
       return hasOnlyOwnRecord(packet, state);
-    case "ping": // It tries one path to a member (R16.8, R16.11).
+    case "ping": // It tries one path to a member (R16.8, R16.11), or opens a watch or examines a member (R14.13).
       return (packet.n ?? 0) <= MAX_HOST_PING && hasOnlyOwnRecord(packet, state);
+    case "gossip": // It tells a watcher of its leave (R14.13).
+      return state.left && hasOnlyOwnRecord(packet, state);
     case "items": // It sends an event once more without its age (R17.11).
     case "syncreply": // It asks for the places that a sync by datagram has skipped (R17.7).
       return packet.ups.length === 0;

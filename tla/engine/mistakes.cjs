@@ -1,10 +1,11 @@
-// Generates the mistakes of a module: each changes one token of one operator.
+// Generates the mistakes of a module: each changes one token of one operator, or drops one of its conditions.
 
 "use strict";
 
 const { createHash } = require("node:crypto");
 const { CannotRun } = require("./cannot-run.cjs");
-const { isBullet, parametersOf, tokensOf } = require("./unique-names.cjs");
+const { conjunctsOf, isListed } = require("./conjuncts.cjs");
+const { parametersOf, tokensOf } = require("./unique-names.cjs");
 
 /**
  * @typedef {{ text: string, column: number, index: number, place: number, solid: Token[] }} Token
@@ -13,8 +14,8 @@ const { isBullet, parametersOf, tokensOf } = require("./unique-names.cjs");
  * @property {string} name the module, the operator and the number of the place in it, such as Swim.Merge:3
  * @property {string} module
  * @property {number} line
- * @property {string} place the line, with « and » around the token
- * @property {string} by what replaces the token
+ * @property {string} place the line, with « and » around what is replaced
+ * @property {string} by what replaces it
  * @property {() => string} apply gives the text of the module with the mistake
  */
 
@@ -27,13 +28,6 @@ for (const [one, other] of OPPOSITES) REPLACEMENTS.set(one, other).set(other, on
 
 /** @type {(text: string) => boolean} */
 const isJunction = (text) => text === "/\\" || text === "\\/";
-
-/**
- * Whether a junction is a bullet of a list. Those must all be equal.
- * @param {Token} token
- * @returns {boolean}
- */
-const isListed = (token) => token.solid[token.place - 1].index < token.index - token.column || isBullet(token);
 
 /**
  * Whether `=` gives a value to a variable, or to a part of an EXCEPT such as `!.mem[address]`.
@@ -118,9 +112,10 @@ function operatorsOf(text) {
  * @param {string} module
  * @param {string} text
  * @param {string[]} ranges
+ * @param {boolean} [dropsConditions] whether each conjunct is also replaced by TRUE
  * @returns {Mistake[]}
  */
-function mistakesOf(module, text, ranges) {
+function mistakesOf(module, text, ranges, dropsConditions = false) {
   const operators = operatorsOf(text);
   const names = [...operators.keys()];
   const chosen = ranges.flatMap((range) => {
@@ -130,23 +125,28 @@ function mistakesOf(module, text, ranges) {
   });
 
   return chosen.flatMap((operator) => {
-    /** @type {Mistake[]} */
-    const mistakes = [];
-    for (const token of operators.get(operator) ?? []) {
-      const [before, after] = [text.slice(0, token.index), text.slice(token.index + token.text.length)];
-      const left = before.slice(before.length - token.column).trimStart();
-      const by = replacementOf(token);
-      if (by === undefined) continue;
-      mistakes.push({
-        name: `${module}.${operator}:${mistakes.length + 1}`,
-        module,
-        line: before.split("\n").length,
-        place: `${left}«${token.text}»${after.split("\n", 1)[0]}`.replace(/ +/g, " "),
-        by: by.trim() || "nothing",
-        apply: () => before + by + after,
+    const body = operators.get(operator) ?? [];
+    const changed = body.map((token) => ({ tokens: [token], by: replacementOf(token) }));
+    // Dropped conditions come last, so the other mistakes have the same names with and without them.
+    const dropped = dropsConditions ? conjunctsOf(body).map((tokens) => ({ tokens, by: "TRUE" })) : [];
+
+    return [...changed, ...dropped]
+      .filter(({ by }) => by !== undefined)
+      .map(({ tokens, by = "" }, i) => {
+        const [first, last] = [tokens[0], tokens[tokens.length - 1]];
+        const end = last.index + last.text.length;
+        const [before, original, after] = [text.slice(0, first.index), text.slice(first.index, end), text.slice(end)];
+        const left = before.slice(before.length - first.column).trimStart();
+        return {
+          name: `${module}.${operator}:${i + 1}`,
+          module,
+          line: before.split("\n").length,
+          place: `${left}«${original}»${after.split("\n", 1)[0]}`.replace(/\s+/g, " "),
+          by: by.trim() || "nothing",
+          // The padding keeps a list that begins later in the line in its column.
+          apply: () => before + (tokens.length > 1 ? by.padEnd(last.column + last.text.length - first.column) : by) + after,
+        };
       });
-    }
-    return mistakes;
   });
 }
 

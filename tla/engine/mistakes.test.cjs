@@ -29,6 +29,31 @@ test("a junction stays where TLA+ would refuse the other one", () => {
   assert.deepStrictEqual(changesIn("/\\ x\n        /\\ x \\/ x"), ["/\\ x\n        /\\ x /\\ x"]);
 });
 
+const droppedIn = (body) => {
+  const all = mistakesOf("M", `A(x) == ${body}\n`, ["A"], true);
+  return all.slice(changesIn(body).length).map((each) => /«(.*)»/.exec(each.place)[1]);
+};
+
+test("each conjunct of a chain can be dropped, and ends where its expression does", () => {
+  assert.deepStrictEqual(droppedIn("IF a /\\ F(b, c) /\\ (d \\/ e) THEN f ELSE g"), ["a", "F(b, c)", "(d \\/ e)"]);
+  assert.deepStrictEqual(droppedIn("{y \\in x : a /\\ b} = [f |-> c /\\ d, g |-> e]"), ["a", "b", "c", "d"]);
+  assert.deepStrictEqual(droppedIn("CASE a -> b /\\ c [] d /\\ e -> f"), ["b", "c", "d", "e"]);
+  assert.deepStrictEqual(droppedIn("LET y == a /\\ b\n            z == c IN y /\\ z => d"), ["a", "b", "y", "z"]);
+  assert.deepStrictEqual(droppedIn("a /\\ \\A y, z \\in x : b => c"), ["a", "\\A y, z \\in x : b => c"]);
+  assert.deepStrictEqual(droppedIn("a /\\ b > F(c)\n====="), ["a", "b > F(c)"]);
+});
+
+test("each item of a list can be dropped, with all of its lines", () => {
+  const list = ["/\\ a /\\ b", "/\\ c => d", "/\\ \\/ e", "   \\/ f /\\ g", "/\\ IF h THEN i ELSE j"].join("\n        ");
+  assert.deepStrictEqual(droppedIn(list), ["a", "b", "c => d", "\\/ e \\/ f /\\ g", "f", "g", "IF h THEN i ELSE j"]);
+});
+
+test("a dropped condition becomes TRUE, and renames no other mistake", () => {
+  const text = "A(x) == x.up /\\ x.n > 0\n";
+  const named = (dropsConditions) => mistakesOf("M", text, ["A"], dropsConditions).map((each) => `${each.name} ${each.apply().slice(8, -1)}`);
+  assert.deepStrictEqual(named(true), [...named(false), "M.A:4 TRUE /\\ x.n > 0", "M.A:5 x.up /\\ TRUE   "]);
+});
+
 test("only the chosen operators get mistakes", () => {
   const text = "A == 1\nB == 1\n-----\nC == 1\nD == 1\n=====\n";
   const names = mistakesOf("M", text, ["B .. C"]).map((each) => each.name);
@@ -68,7 +93,7 @@ test("survivors.txt describes the present modules, and each mistake has a model"
 
 test("a damaged list of subjects is refused", () => {
   const whole = { sample: 30, operators: { M: ["A"] }, models: ["MC"] };
-  const damaged = [{ ...whole, sample: "x" }, { ...whole, models: undefined }, { ...whole, operators: {} }, null];
+  const damaged = [{ ...whole, sample: "x" }, { ...whole, models: undefined }, { ...whole, operators: {} }, { ...whole, dropsConditions: "yes" }, null];
   assert.strictEqual(parseSubjects(JSON.stringify({ one: whole })).length, 1);
   for (const text of ["{", ...damaged.map((one) => JSON.stringify({ one }))]) assert.throws(() => parseSubjects(text), CannotRun);
 });

@@ -86,10 +86,12 @@ async function runTlaChecker(folder, model, cfgs, name) {
   }
   return answers.map((answer) => {
     const broken = /^Invariant (\d+) violated/.exec(answer.error_message ?? "")?.[1];
-    if (!answer.success && broken === undefined) throw new CannotRun(`tla-checker: ${answer.error_message}`);
+    // The engine does not name a violated temporal property, so that must be the only one of the model.
+    const isStuck = answer.error_message?.startsWith("Liveness property violated") && model.properties.length === 1;
+    if (!answer.success && broken === undefined && !isStuck) throw new CannotRun(`tla-checker: ${answer.error_message}`);
     return {
       result: answer.success ? "pass" : "fail",
-      property: answer.success ? null : model.invariants[Number(broken)],
+      property: answer.success ? null : isStuck ? model.properties[0] : model.invariants[Number(broken)],
       states: answer.states_explored,
       depth: null,
       trace: null,

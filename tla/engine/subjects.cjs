@@ -40,7 +40,7 @@ const areNames = (value) => Array.isArray(value) && value.length > 0 && value.ev
 
 /**
  * @param {string} text that of subjects.json
- * @returns {[string, { sample?: number, operators: Record<string, string[]>, models: string[] }][]}
+ * @returns {[string, { sample?: number, dropsConditions?: boolean, operators: Record<string, string[]>, models: string[] }][]}
  */
 function parseSubjects(text) {
   let subjects;
@@ -52,6 +52,9 @@ function parseSubjects(text) {
   for (const [name, subject] of subjects) {
     const ranges = Object.values(subject?.operators ?? {});
     const hasSize = subject?.sample === undefined || (Number.isInteger(subject.sample) && subject.sample > 0);
+    if (![undefined, true, false].includes(subject?.dropsConditions)) {
+      throw new CannotRun(`subjects.json: write dropsConditions of ${name} as true or false`);
+    }
     if (hasSize && ranges.length > 0 && ranges.every(areNames) && areNames(subject.models)) continue;
     throw new CannotRun(`subjects.json: write ${name} as { "sample": 30, "operators": { "Module": ["First .. Last"] }, "models": ["MCName"] }`);
   }
@@ -85,8 +88,8 @@ function readSubjects() {
   /** @type {Model[]} */
   const known = readCheckedModels();
 
-  return parseSubjects(read("subjects.json")).map(([name, { sample, operators, models }]) => {
-    const mistakes = Object.entries(operators).flatMap(([module, ranges]) => mistakesOf(module, textOf(module), ranges));
+  return parseSubjects(read("subjects.json")).map(([name, { sample, dropsConditions, operators, models }]) => {
+    const mistakes = Object.entries(operators).flatMap(([module, ranges]) => mistakesOf(module, textOf(module), ranges, dropsConditions));
     const drawn = new Set(shuffled(mistakes, SAMPLE_SEED).slice(0, sample));
     return {
       name,

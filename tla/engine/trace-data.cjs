@@ -58,7 +58,7 @@ function nameLine(names, { op, at, argument, after, out, notes, changes = [] }) 
   for (const each of [...after.susp, ...after.rem]) names.add(each[0], each[1]);
   for (const each of [...notes, ...changes]) names.add(each[1], each[2]);
   for (const each of [after.alone, after.suspicions, after.proven].flatMap((all) => all ?? [])) names.add(...each);
-  for (const each of [...(after.poor ?? []), ...(argument?.silent ?? [])]) names.add(each, 0);
+  for (const each of [...(after.poor ?? []), ...(argument?.silent ?? []), ...(argument?.helpers ?? [])]) names.add(each, 0);
   out.forEach(packet);
 
   if (op === "Receive") packet(argument);
@@ -66,9 +66,9 @@ function nameLine(names, { op, at, argument, after, out, notes, changes = [] }) 
   else if (op === "Nack") names.add(...argument.origin);
   else if (op === "Unbury") names.add(argument, 0);
   else if (Array.isArray(argument)) argument.forEach((each) => names.add(each, 0));
+  else if (argument?.peer) names.add(...argument.peer);
   else if (argument?.target) {
     names.add(argument.target, 0);
-    (argument.helpers ?? []).forEach((each) => names.add(each, 0));
     if (argument.failed) names.add(argument.failed[0], argument.failed[1]);
   }
 }
@@ -257,6 +257,11 @@ class DefaultWriter extends Writer {
       }
       case "Nack":
         return `[origin |-> ${this.id(argument.origin)}, n |-> ${this.number(argument.n)}]`;
+      case "PortClosed":
+      case "SuspectCrash":
+        return `[peer |-> ${this.id(argument.peer)}, hasLinkFault |-> ${text(argument.hasLinkFault)}, helpers |-> ${this.ats(argument.helpers ?? [])}]`;
+      case "PassOn":
+        return this.ats(argument);
       case "Health":
         return text(argument);
       default:

@@ -151,6 +151,9 @@ const DEFAULT_ARGUMENTS = {
   Probe: object({ silent: addresses, target: maybe(address), n: probeNumber }),
   Nack: object({ origin: identity, n: probeNumber }),
   Health: boolean,
+  PortClosed: object({ peer: identity, hasLinkFault: boolean }),
+  SuspectCrash: object({ peer: identity, hasLinkFault: boolean, helpers: addresses }),
+  PassOn: addresses,
   Sync: nothing,
   Share: nothing,
 };

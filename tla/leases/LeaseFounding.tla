@@ -102,12 +102,14 @@ Seeds(m, listing) == (IF listing = "all" THEN Running ELSE Near(m)) \ (Foreign \
 (* Members that had the job together have talked. *)
 Met(m) == IF m \in hadJob THEN hadJob ELSE {}
 
-(* A member that has run before the partition has met its seed quorum then.  Any other waits while it reaches no one. *)
+(* A member that has run before the partition was admitted then, and a strict one is admitted by R25.4.  Any other *)
+(* waits while it reaches no one.  That admits more members than R17.12 does, which SwimAdmission models. *)
 HasHeardSeeds(m, listing) ==
     LET others == Near(m) \ {m}
-        counting == IF On("service") THEN others \ Foreign ELSE others
-    IN  \/ m <= First \/ Seeds(m, listing) = {}
-        \/ IF Strict THEN 2 * (Cardinality(counting) + 1) > Cardinality(Seeds(m, listing)) + 1 ELSE others # {}
+        admitting == {o \in others : IF o \in Foreign THEN ~On("service") ELSE o <= First}
+        seeds == Seeds(m, listing)
+    IN  \/ m <= First \/ seeds = {}
+        \/ IF Strict THEN admitting # {} \/ 2 * (Cardinality(others \cap seeds) + 1) > Cardinality(seeds) + 1 ELSE others # {}
 
 IsFirstElectorateAllowed(m, listing) ==
     LET seen == (Near(m) \cap jobs) \cup Met(m)

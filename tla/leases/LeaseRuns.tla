@@ -1,7 +1,8 @@
 ----------------------------- MODULE LeaseRuns -----------------------------
 (* One scheduled time of a job (R22.6).  The lease has one holder at a     *)
 (* time and growing numbers, as Lease shows, and may end at any moment.    *)
-(* A cancelled run may continue for any time, and may still succeed.       *)
+(* A run may continue for any time after that, and may still succeed       *)
+(* before its cancellation reaches it.                                     *)
 EXTENDS LeaseQuorum
 
 CONSTANTS
@@ -9,6 +10,7 @@ CONSTANTS
     Claims,
     Attempts,
     Mortal,         \* the members that may leave or crash
+    ChecksToken,    \* whether a run that returns after its cancellation counts as cancelled
     EndsUnheard     \* whether a member may end between its runs before the others have its progress
 
 VARIABLES
@@ -81,16 +83,21 @@ Begin(m, granters) ==
     /\ run' = [run EXCEPT ![m].stage = "working"]
     /\ UNCHANGED <<gone, holder, number, attempts, successes>>
 
-End(member, result) ==
+End(member, result, isDone) ==
     /\ progress' = [progress EXCEPT ![member] = Later(@, [run[member].entry EXCEPT !.outcome = result])]
     /\ run' = [run EXCEPT ![member] = NoRun]
-    /\ successes' = IF result = "succeeded" THEN successes + 1 ELSE successes
+    /\ successes' = IF isDone THEN successes + 1 ELSE successes
     /\ UNCHANGED <<gone, holder, number, attempts>>
 
-Succeed(m) == m \in Running /\ run[m].stage = "working" /\ End(m, "succeeded")
+Succeed(m) == m \in Running /\ run[m].stage = "working" /\ End(m, "succeeded", TRUE)
 
 (* A run that fails is like one that is cancelled, and so is one that was announced and never begun. *)
-Cancel(m) == m \in Running /\ run[m] # NoRun /\ End(m, "cancelled")
+Cancel(m) == m \in Running /\ run[m] # NoRun /\ End(m, "cancelled", FALSE)
+
+(* A loop that checks its token returns normally, with work left. *)
+Return(m) ==
+    /\ m \in Running /\ holder # m /\ run[m].stage = "working"
+    /\ End(m, IF ChecksToken THEN "cancelled" ELSE "succeeded", FALSE)
 
 Go(m) ==
     /\ m \in Running
@@ -103,7 +110,7 @@ Go(m) ==
 Next ==
     \/ \E from \in Voters, to \in Voters : Tell(from, to)
     \/ \E m \in Voters, granters \in SUBSET Voters : Claim(m, granters) \/ Begin(m, granters)
-    \/ \E m \in Voters : Announce(m) \/ Succeed(m) \/ Cancel(m)
+    \/ \E m \in Voters : Announce(m) \/ Succeed(m) \/ Cancel(m) \/ Return(m)
     \/ \E m \in Mortal : Go(m)
     \/ Lapse
 

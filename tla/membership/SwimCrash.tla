@@ -6,12 +6,11 @@
 (* crash in any of them.  The host may report the port at any moment.      *)
 (* Suspicions never expire here, so each Down is one of this rule.         *)
 (***************************************************************************)
-EXTENDS Naturals
+EXTENDS CrashRules
 
 CONSTANTS
     MaxProbes,
-    DownIsFinal,
-    Fix
+    DownIsFinal
 
 VARIABLES
     fault,        \* which of the Faults this behaviour has
@@ -20,7 +19,7 @@ VARIABLES
     probes,       \* how many probes were begun
     stage,        \* of the probe: "idle", "pinged" or "helped"
     answer,       \* "none", "direct", "indirect", or "nack" if the helper got none
-    me,           \* what the prober knows of the target and of itself; see Init
+    me,           \* what the prober knows of the target and of itself
     hasAnswered,  \* some probe was answered
     outlived      \* a whole probe has passed since the crash, and then the port was reported
 
@@ -28,8 +27,6 @@ world == <<fault, target, firewall>>
 probe == <<probes, stage, answer>>
 record == <<me, hasAnswered>>
 vars == <<world, probe, record, outlived>>
-
-On(guard) == guard \in Fix
 
 Faults == {
     "pause",           \* the target pauses
@@ -44,33 +41,8 @@ Faults == {
 Init ==
     /\ fault \in Faults /\ target = "running" /\ firewall = FALSE
     /\ probes = 0 /\ stage = "idle" /\ answer = "none"
-    /\ me = [st |-> "alive",
-             unreachable |-> FALSE,  \* a probe has failed for the helper too, during this suspicion
-             linkFault |-> FALSE,    \* the last answered probe needed the helper
-             impaired |-> FALSE,     \* the host runs late (R14.4); only SwimEmitCrash varies it
-             final |-> DownIsFinal]
+    /\ me = Unsuspected(DownIsFinal)
     /\ hasAnswered = FALSE /\ outlived = FALSE
-
------------------------------------------------------------------------------
-(* The rule, as functions of what the prober knows *)
-
-(* R7.2, R14.12: a probe has failed.  It is stale if the target has refuted since it began.  Crashes.noteFailure *)
-NoteFailure(known, hasNack, isStale) ==
-    IF isStale \/ known.impaired THEN known
-    ELSE [known EXCEPT !.st = "suspect", !.unreachable = @ \/ hasNack]
-
-(* R12.14: an answer refutes a suspicion, and what was remembered of that suspicion ends with it. *)
-NoteAnswer(known, isIndirect) ==
-    [known EXCEPT !.st = "alive", !.unreachable = @ /\ ~On("refutation"), !.linkFault = isIndirect]
-
-Counts(known) ==
-    /\ On("R14.12") /\ ~known.impaired
-    /\ On("probe") => IF On("helper") THEN known.unreachable ELSE known.st = "suspect"
-    /\ On("link") => ~known.linkFault
-    /\ On("refutable") => ~known.final
-
-(* R14.12: the host reports a closed port.  Crashes.portClosed *)
-PortClosed(known) == IF Counts(known) THEN [known EXCEPT !.st = "down", !.unreachable = FALSE] ELSE known
 
 -----------------------------------------------------------------------------
 (* The world *)

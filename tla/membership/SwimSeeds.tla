@@ -1,9 +1,10 @@
 ----------------------------- MODULE SwimSeeds -----------------------------
-(* A new member whose seed is a balancer (R16.13), and its readiness       *)
-(* (R17.12).  The balancer lists the member itself and perhaps one other   *)
-(* pod.  Beside another pod, it returns fewer than Returns new flows in a  *)
-(* row, which stands for a random choice.  It may list a running pod late, *)
-(* but before AloneAfter has passed.                                       *)
+(* A new member whose seed is a balancer (R16.13), and its readiness if    *)
+(* the user has set AloneAfter (R17.12).  SwimAdmission has the default.   *)
+(* The balancer lists the member itself and perhaps one other pod.  Beside *)
+(* another pod, it returns fewer than Returns new flows in a row, which    *)
+(* stands for a random choice.  It may list a running pod late, but before *)
+(* AloneAfter has passed.                                                  *)
 EXTENDS Naturals
 
 CONSTANTS

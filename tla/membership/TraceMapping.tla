@@ -9,8 +9,9 @@
 (* the connection state: only operators of Swim do.                        *)
 (*                                                                         *)
 (* The trace is believed about random choices, about whose health is poor, *)
-(* about who has answered a probe, and about when a contact is chosen from *)
-(* the helpers or retires.  Everything else is computed and then compared. *)
+(* about who has answered a probe and over which link, about the order of  *)
+(* the ring, and about when a contact is chosen from the helpers or        *)
+(* retires.  Everything else is computed and then compared.                *)
 (* The sizes hold for up to nine members, because then one round of a roll *)
 (* call reaches all of them, and the timeouts do not grow with the cluster.*)
 (***************************************************************************)
@@ -22,8 +23,10 @@ EXTENDS TraceLine
 (* R14.2: voices are the addresses of the accusers, and votes counts those *)
 (* that confirmed.  The pending timer ends the suspicion if there are at   *)
 (* least `pending` votes.  A stale timer has an old token (R7.5).          *)
+(* Another member has failed to reach an unreachable suspect (R14.12).     *)
 NoSuspicion ==
-    [voices |-> {}, votes |-> 0, wanted |-> 0, pending |-> 0, isStale |-> FALSE, isProlonged |-> FALSE]
+    [voices |-> {}, votes |-> 0, wanted |-> 0, pending |-> 0, isStale |-> FALSE, isProlonged |-> FALSE,
+     isUnreachable |-> FALSE]
 
 NoTarget ==
     [id |-> NoOne, i |-> 0, n |-> 0, asked |-> FALSE, answered |-> FALSE, helpers |-> {}, nacks |-> {}]
@@ -34,7 +37,7 @@ FreshExtra(settings) ==
      accusations |-> {},    \* <<a, g, i, accuser>> that raised or confirmed a suspicion here
      alone |-> {},          \* the addresses that are Down in our view alone
      target |-> NoTarget,   \* the probe in progress
-     helped |-> {},         \* <<origin, number>> of the requests for help that await an answer
+     helped |-> {},         \* <<origin, number, target>> of the requests for help that await an answer
      round |-> 0,           \* the round of the roll call, or 0
      isOneWay |-> FALSE,    \* whether the latest had packets that were no answers (R14.10)
      wasHeard |-> FALSE,    \* whether an answer ended a roll call during this probe
@@ -244,6 +247,17 @@ IsRollCallOver(step) ==
     /\ step.extra.round >= RoundsOfDoubt(step)
     /\ step.extra.target.asked /\ ~step.extra.target.answered /\ MayCallRoll(step)
 
+(* R14.12, R14.13: the mark lasts as long as the suspicion.                *)
+(* Crashes.markUnreachable                                                 *)
+Marked(step, id) ==
+    IF Knows(step.state, id) /\ step.state.mem[id.a].st = "suspect"
+    THEN [step EXCEPT !.extra.suspicions[id.a].isUnreachable = TRUE]
+    ELSE step
+
+(* R14.12: the probe has failed for a helper too.  Crashes.noteFailure     *)
+NoteFailure(step, failed) ==
+    IF failed.nacks # {} /\ step.state.mem[failed.id.a].i = failed.i THEN Marked(step, failed.id) ELSE step
+
 (* R7.2: concludes the probe in progress.  Probing.conclude                *)
 Conclude(step, line) ==
     LET failed == step.extra.target
@@ -251,7 +265,7 @@ Conclude(step, line) ==
     IN IF ~failed.asked \/ failed.answered THEN ended
        ELSE IF IsRollCallOver(step) THEN Adjusted(GiveUpAll(ended, line.arg.silent))
        ELSE IF step.extra.round > 0 THEN [ended EXCEPT !.extra.round = IF MayCallRoll(step) THEN @ + 1 ELSE 0]
-       ELSE IF MayJudge(step) THEN Accuse(WeighSilence(ended, line, failed), line, failed)
+       ELSE IF MayJudge(step) THEN NoteFailure(Accuse(WeighSilence(ended, line, failed), line, failed), failed)
        ELSE ended
 
 (* R7.1, R14.7: pings the next member, or all of them during a roll call.  *)
@@ -277,35 +291,85 @@ ProbeTimer(step, line) ==
     THEN Require(step, FALSE, "argument.silent", "R14.7: not the members that a whole roll call missed")
     ELSE StartProbe(Aged(Conclude(step, line), line), line)
 
+(* R14.6: whether these are enough Alive helpers.  Sending.askHelpers      *)
+AreHelpers(step, address, helpers) ==
+    LET able == {x \in Node \ {address} : step.state.mem[x].st = "alive"}
+    IN helpers \subseteq able /\ Cardinality(helpers) = Smaller(step.extra.settings.fanout, Cardinality(able))
+
+WrongHelpers(step) == Require(step, FALSE, "argument.helpers", "R14.6: not the right number of other Alive members")
+
 (* R7.3, R14.6, R16.5: asks Alive helpers, and pings over a stream.        *)
 (* Probing.sendIndirect                                                    *)
 IndirectTimer(step, arg) ==
     LET me == step.state
         target == step.extra.target
         isActive == target.id # NoOne /\ Knows(me, target.id)
-        able == IF isActive THEN {x \in Node \ {arg.target} : me.mem[x].st = "alive"} ELSE {}
-        enough == Smaller(step.extra.settings.fanout, Cardinality(able))
+        areRight == IF isActive THEN AreHelpers(step, arg.target, arg.helpers) ELSE arg.helpers = {}
         asked == [step EXCEPT !.extra.target.asked = TRUE, !.extra.target.helpers = {IdOf(me, x) : x \in arg.helpers}]
     IN IF arg.target # target.id.a \/ target.asked \/ target.answered
        THEN Require(step, FALSE, "argument.target", "R7.3: no probe of this member awaits its indirect stage")
-       ELSE IF ~(arg.helpers \subseteq able) \/ Cardinality(arg.helpers) # enough
-       THEN Require(step, FALSE, "argument.helpers", "R14.6: not the right number of other Alive members")
+       ELSE IF ~areRight THEN WrongHelpers(step)
        ELSE IF isActive THEN Put(Then(asked, IndirectStep(me, arg)), {PingOf(me, "ping", target.id)})
        ELSE asked
+
+(* R14.1: at most one request of an origin with this number awaits an      *)
+(* answer, although all requests of a watcher have the number 0 (R14.13).  *)
+Awaiting(step, origin, number) == {each \in step.extra.helped : each[1] = origin /\ each[2] = number}
 
 (* R14.1: the target of a request for help did not answer.  Helping.giveUp *)
 NackTimer(step, arg) ==
     LET me == step.state
         origin == IdentityOf(arg.origin)
-        request == <<arg.origin, arg.n>>
-    IN Require(Put([step EXCEPT !.extra.helped = @ \ {request}], {Packet(me, "data", origin, me.up)}),
-               request \in step.extra.helped /\ Knows(me, origin),
+        requests == Awaiting(step, arg.origin, arg.n)
+    IN Require(Put([step EXCEPT !.extra.helped = @ \ requests], {Packet(me, "data", origin, me.up)}),
+               requests # {} /\ Knows(me, origin),
                "argument", "R14.1: no active member awaits this answer")
 
 (* R14.4: both reports of the host void the probe.  Health.observe         *)
 Observe(step, isHealthy) ==
     IF isHealthy /\ ~step.extra.impaired THEN step
     ELSE [step EXCEPT !.extra.impaired = ~isHealthy, !.extra.target = NoTarget, !.extra.round = 0]
+
+-----------------------------------------------------------------------------
+(* Closed ports and fresh news: R14.12, R14.13, R8.8.                      *)
+
+(* Whether the member may believe the report.  Crashes.findJudged          *)
+BelievesPorts(step, arg) == Knows(step.state, IdentityOf(arg.peer)) /\ MayJudge(step) /\ ~arg.hasLinkFault
+
+(* This Down is disseminated even with a contact.  Crashes.declareDown     *)
+DeclareCrashed(step, id) ==
+    LET down == Adjust(Update(step, id.a, Rec(id.g, step.state.mem[id.a].i, "down"), TRUE, FALSE, FALSE))
+    IN Settled(step, Recorded(step, Put(down, {TurnUndead(down.state, id)}), id.a, NoId))
+
+(* R14.12.  Crashes.portClosed                                             *)
+PortClosed(step, arg) ==
+    IF BelievesPorts(step, arg) /\ step.extra.suspicions[arg.peer[1]].isUnreachable
+    THEN DeclareCrashed(step, IdentityOf(arg.peer))
+    ELSE step
+
+(* R14.13.  Crashes.suspectCrash                                           *)
+SuspectCrash(step, line) ==
+    LET arg == line.arg
+        peer == IdentityOf(arg.peer)
+        accused == Accuse(step, line, [id |-> peer, i |-> step.state.mem[peer.a].i])
+        asks == BelievesPorts(step, arg) /\ ActiveOf(step.state) # {peer.a}
+        areRight == IF asks THEN AreHelpers(step, peer.a, arg.helpers) ELSE arg.helpers = {}
+    IN IF ~areRight THEN WrongHelpers(step)
+       ELSE IF asks THEN Then(accused, IndirectStep(accused.state, [target |-> peer.a, helpers |-> arg.helpers]))
+       ELSE IF BelievesPorts(step, arg) THEN DeclareCrashed(accused, peer)
+       ELSE step
+
+(* R8.8: an update has four transmissions among up to nine members, so     *)
+(* only the two neighbours get it.  No member does if only shared items    *)
+(* are fresh.  Relaying.passOn                                             *)
+PassOn(step, receivers) ==
+    LET me == step.state
+        areNeighbours == /\ receivers \subseteq ActiveOf(me)
+                         /\ Cardinality(receivers) = Smaller(2, Cardinality(ActiveOf(me)))
+    IN IF me.conn # "active" THEN Require(step, FALSE, "op", "R4.2: the member is not active")
+       ELSE IF receivers = {} THEN step
+       ELSE IF FlatRecords(me.up) = {} THEN Require(step, FALSE, "argument", "R8.8: no update is queued")
+       ELSE Require(Put(step, GossipTo(me, receivers)), areNeighbours, "argument", "R8.8: not both neighbours")
 
 -----------------------------------------------------------------------------
 (* Receiving: R9, R16.3.                                                   *)
@@ -331,21 +395,26 @@ HearRecords(step, line, traced, index) ==
     IF index > Len(traced.list) THEN step
     ELSE HearRecords(HearRecord(step, line, traced, index), line, traced, index + 1)
 
-(* R7.4, R12.10, R14.1: what a message means for probes.  Receiving.react  *)
+(* R7.4, R12.10, R14.1, R14.13: what a message means for probes.           *)
+(* Receiving.react                                                         *)
 React(step, line, traced) ==
     LET target == step.extra.target
         sender == IdentityOf(traced.src)
         isCurrent == traced.n = target.n
         isHelper == isCurrent /\ sender \in target.helpers
         nacked == [step EXCEPT !.extra.target.nacks = @ \cup {sender}]
+        asksForPorts == traced.k = "pingreq" /\ traced.n = 0 /\ step.state.conn = "active"
+        warned == IF asksForPorts THEN Marked(step, IdentityOf(traced.to)) ELSE step
     IN CASE traced.k = "ack" /\ isCurrent /\ sender = target.id ->
               [step EXCEPT !.extra.target.answered = TRUE]
          [] traced.k = "forwardedack" /\ isHelper /\ traced.to = FlatId(target.id) ->
               [step EXCEPT !.extra.target.answered = TRUE]
          [] traced.k = "nack" /\ isHelper /\ ~target.answered ->
               IF target.nacks \cup {sender} = target.helpers THEN Conclude(nacked, line) ELSE nacked
-         [] traced.k = "pingreq"     -> [step EXCEPT !.extra.helped = @ \cup {<<traced.src, traced.n>>}]
-         [] traced.k = "indirectack" -> [step EXCEPT !.extra.helped = @ \ {<<traced.to, traced.n>>}]
+         [] traced.k = "pingreq" ->
+              IF Awaiting(step, traced.src, traced.n) # {} THEN warned
+              ELSE [warned EXCEPT !.extra.helped = @ \cup {<<traced.src, traced.n, traced.to>>}]
+         [] traced.k = "indirectack" -> [step EXCEPT !.extra.helped = @ \ {<<traced.to, traced.n, traced.src>>}]
          [] OTHER                    -> step
 
 (* R14.8, R14.10: a packet of an active member makes it the contact.  An   *)
@@ -392,7 +461,7 @@ Applied(step, line) ==
     IN Adjusted(Weighed(step, Merge(step, line.arg[1], record), line, line.arg[1], record, NoId, TRUE))
 
 (* The steps whose conditions are in this module and not in MayTake.       *)
-IsMapped(line) == line.op \in {"Probe", "SendIndirectProbe", "Nack"}
+IsMapped(line) == line.op \in {"Probe", "SendIndirectProbe", "Nack", "PortClosed", "SuspectCrash", "PassOn"}
 
 MappedStep(n, step, line) ==
     CASE line.op = "Start"             -> Begin(Fresh(n, line.after.id[2]), FreshExtra(line.arg))
@@ -403,6 +472,9 @@ MappedStep(n, step, line) ==
       [] line.op = "Expire"            -> SuspicionTimer(step, TimerOf(line.arg))
       [] line.op = "Forget"            -> RemovalTimer(step, TimerOf(line.arg))
       [] line.op = "Health"            -> Observe(step, line.arg)
+      [] line.op = "PortClosed"        -> PortClosed(step, line.arg)
+      [] line.op = "SuspectCrash"      -> SuspectCrash(step, line)
+      [] line.op = "PassOn"            -> PassOn(step, line.arg)
       [] line.op = "Apply"             -> Applied(step, line)
       [] OTHER                         -> Settled(step, Then(step, StepOf(n, step.state, line)))
 

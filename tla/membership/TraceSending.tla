@@ -43,7 +43,8 @@ AnswerTo(kind) ==
 (* R12.10: the message, which Swim may only know as "data", and its number.*)
 HasRightMessage(step, line, asked, traced) ==
     CASE traced.k = "ping" /\ line.op = "Expire"         -> traced.n = 0
-      [] traced.k \in {"ping", "pingreq"} /\ line.op # "Expire" -> traced.n = step.extra.target.n
+      [] traced.k \in {"ping", "pingreq"} /\ line.op # "Expire" ->
+           traced.n = IF line.op = "SuspectCrash" THEN 0 ELSE step.extra.target.n
       [] traced.k = "nack"                               -> line.op = "Nack" /\ traced.n = line.arg.n
       [] traced.k \in {"gossip", "announce", "turnundead"} -> line.op # "Nack" /\ traced.n = 0
       [] OTHER -> /\ traced.k = AnswerTo(asked.k) /\ traced.n = asked.n
@@ -96,7 +97,7 @@ MaySkip(before, step, line, asked, sent, packet) ==
         chosen == IF isStranger THEN told \cup {asked.src} ELSE told
     IN \/ isToSender /\ ~IsFor(before.state, asked)
        \/ isToSender /\ isStranger /\ (isGossip \/ packet.k = "turnundead")
-       \/ isGossip /\ line.op # "Gossip" /\ Cardinality(chosen) >= step.extra.settings.fanout
+       \/ isGossip /\ line.op \notin {"Gossip", "PassOn"} /\ Cardinality(chosen) >= step.extra.settings.fanout
 
 -----------------------------------------------------------------------------
 (* The messages that Swim does not send.                                   *)
@@ -156,7 +157,7 @@ IsFurther(before, step, line, asked, traced) ==
                  /\ isAnswer /\ asked.k \in {"syncrecords", "syncreply"}
                  /\ \A sent \in records : MayReply(step, asked, sent)
             [] traced.k = "items" ->
-                 records = {} /\ ~me.left /\ (step.isBelieved \/ line.op \in {"Gossip", "Share"})
+                 records = {} /\ ~me.left /\ (step.isBelieved \/ line.op \in {"Gossip", "PassOn", "Share"})
             [] traced.k = "turnundead" ->
                  step.isBelieved /\ me.conn = "active" /\ MayRecall(before, step, traced)
             [] OTHER -> FALSE

@@ -17,7 +17,11 @@ namespace Swim;
 /// machine.
 /// </remarks>
 [JsonConverter(typeof(SwimValueJsonConverterFactory))]
-public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeIdentity>
+public readonly struct NodeIdentity
+    : IIdentity<NodeIdentity>,
+        IEquatable<NodeIdentity>,
+        IComparable<NodeIdentity>,
+        IComparable
 {
     // The halves of AddressBits. With a UInt128 among the fields, ReadyToRun could compile no method that takes or returns an identity.
     private readonly ulong _upper;
@@ -216,4 +220,30 @@ public readonly struct NodeIdentity : IIdentity<NodeIdentity>, IEquatable<NodeId
 
     /// <summary>Whether the two identities differ.</summary>
     public static bool operator !=(NodeIdentity left, NodeIdentity right) => !left.Equals(right);
+
+    /// <summary>Whether the left identity comes before the right one, as <see cref="CompareTo(NodeIdentity)"/> orders them.</summary>
+    public static bool operator <(NodeIdentity left, NodeIdentity right) => left.CompareTo(right) < 0;
+
+    /// <summary>Whether the left identity does not come after the right one, as <see cref="CompareTo(NodeIdentity)"/> orders them.</summary>
+    public static bool operator <=(NodeIdentity left, NodeIdentity right) => left.CompareTo(right) <= 0;
+
+    /// <summary>Whether the left identity comes after the right one, as <see cref="CompareTo(NodeIdentity)"/> orders them.</summary>
+    public static bool operator >(NodeIdentity left, NodeIdentity right) => left.CompareTo(right) > 0;
+
+    /// <summary>Whether the left identity does not come before the right one, as <see cref="CompareTo(NodeIdentity)"/> orders them.</summary>
+    public static bool operator >=(NodeIdentity left, NodeIdentity right) => left.CompareTo(right) >= 0;
+
+    /// <summary>Orders identities by address, port and generation, so that they fit sorted collections, such as a <c>Set</c> of F#.</summary>
+    public int CompareTo(NodeIdentity other) =>
+        (_upper, _lower, _port, Generation).CompareTo(
+            (other._upper, other._lower, other._port, other.Generation)
+        );
+
+    int IComparable.CompareTo(object? obj) =>
+        obj switch
+        {
+            null => 1,
+            NodeIdentity other => CompareTo(other),
+            _ => throw new ArgumentException("The object must be a NodeIdentity.", nameof(obj)),
+        };
 }

@@ -69,7 +69,7 @@ public sealed class SwimValueJsonConverterFactory : JsonConverterFactory
             inner.Converters.Add(new AsText<IPNetwork>(text => IPNetwork.Parse(text)));
         }
 
-        return (JsonTypeInfo<T>)inner.GetTypeInfo(typeof(T));
+        return inner.GetTypeInfo<T>();
     }
 
     private sealed class Substitute<T, TWritten>(JsonTypeInfo<TWritten> contract, Func<T, TWritten> convert)

@@ -56,8 +56,7 @@ public sealed partial class SwimInstance<TIdentity>
     /// <remarks>
     /// The event <see cref="SwimEventKind.Active"/> reports that an active member has accepted the new
     /// identity. At the same address, the new identity must win over the current one, for example by a higher
-    /// generation. A losing identity is accepted too, as in foca, but all other members then report this
-    /// member as down.
+    /// generation.
     /// </remarks>
     /// <example>
     /// To change a field of your own identity, also raise its generation:
@@ -66,13 +65,29 @@ public sealed partial class SwimInstance<TIdentity>
     /// <param name="identity">The identity to continue with.</param>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.SameIdentity"/>: the identity is the current one.
+    /// <see cref="SwimError.SameIdentity"/>: the identity is the current one, or has its address and does not win over it.
     /// </exception>
     public void ChangeIdentity(TIdentity identity, ISwimRuntime<TIdentity> runtime)
     {
         ThrowIfDefault(identity);
-        Ask(Event<TIdentity>.NewChangeIdentity(identity), runtime);
+        ArgumentNullException.ThrowIfNull(runtime);
+        var identities = _driver.Rules.Identities;
+
+        // R6.2
+        if (identities.SameAddress(identity, Identity) && !identities.WinsAddressConflict(identity, Identity))
+        {
+            throw new SwimException(
+                SwimError.SameIdentity,
+                "At the same address, the identity must win over the current one, or all other members would report this member as down. Raise its generation."
+            );
+        }
+
+        AssumeIdentity(identity, runtime);
     }
+
+    /// <summary>Changes the identity even if the new one loses. A host needs that when all other members have refused its current identity (R18.4).</summary>
+    internal void AssumeIdentity(TIdentity identity, ISwimRuntime<TIdentity> runtime) =>
+        Ask(Event<TIdentity>.NewChangeIdentity(identity), runtime);
 
     /// <summary>
     /// Lets a Defunct member take part in the cluster again. Call <see cref="Announce"/> afterwards.
@@ -268,6 +283,16 @@ public sealed partial class SwimInstance<TIdentity>
         ThrowIfDefault(peer);
         Ask(Event<TIdentity>.NewPortReportedClosed(peer), runtime);
     }
+
+    /// <summary>R14.13: reports that the connection to a member has ended, and that its ports are closed.</summary>
+    internal void SuspectCrash(TIdentity peer, ISwimRuntime<TIdentity> runtime) =>
+        Ask(Event<TIdentity>.NewCrashSuspected(peer), runtime);
+
+    /// <summary>R8.8: whether an update or a shared item has more than half of its transmissions left.</summary>
+    internal bool HasNews => Relaying.hasNews(_driver.Rules, _driver.State);
+
+    /// <summary>R8.8: passes on the fresh updates and shared items.</summary>
+    internal void PassOnNews(ISwimRuntime<TIdentity> runtime) => Ask(Event<TIdentity>.PassOnNews, runtime);
 
     private SwimError Receive(ReadOnlySpan<byte> data, PacketChannel channel, ISwimRuntime<TIdentity> runtime)
     {

@@ -164,8 +164,11 @@ public sealed class SwimSnapshot<TIdentity>
             .Where(row => row.Remarks.IsOurViewAlone)
             .Select(row => row.Identity);
 
-    /// <summary>Whether the member at this address is Suspect, and has answered neither our probe nor a helper (R14.12).</summary>
+    /// <summary>Whether the member at this address is Suspect, and another member cannot reach it either (R14.12, R14.13).</summary>
     internal bool IsUnreachable(TIdentity identity) => RowAt(identity) is { Suspicion.IsUnreachable: true };
+
+    /// <summary>The active member that follows this member in the ring (R15.3).</summary>
+    internal FSharpValueOption<TIdentity> Successor => Ring.successor(_identities, Identity, _state.Members);
 
     /// <summary>The keys that take room, removed ones included (R17.4).</summary>
     internal int StateCount => _state.Shared.Items.Usage.States.Items;

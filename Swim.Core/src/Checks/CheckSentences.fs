@@ -175,9 +175,13 @@ module internal CheckSentences =
             "TheLoneHaveWaited",
             "A roll call declares members Down only after the rounds that the size of the cluster requires."
             "OnlyHelpersConfirmSilence",
-            "A suspect counts as unreachable exactly when a probe has failed both directly and for a helper."
+            "A suspect counts as unreachable exactly when a probe has failed both directly and for a helper, or its watcher asks for a check."
             "ClosedPortsEndSuspicions",
             "A closed port makes an unreachable suspect Down and queues that update, and otherwise changes nothing."
+            "WatchersAskHelpers",
+            "The closed ports of a watched member make it Suspect and are put to helpers, or make it Down if no third member is active."
+            "RelaysKeepTransmissions",
+            "News that is passed on at once goes to each receiver once, and to no more than half of its budget or two members."
         ]
 
     /// The name of each check with its sentence.

@@ -98,6 +98,8 @@ type private AllChecks<'Id when 'Id: equality> private () =
             named "TheLoneHaveWaited" "R14.11" RollCallChecks.theLoneHaveWaited
             named "OnlyHelpersConfirmSilence" "R14.12" CrashChecks.onlyHelpersConfirmSilence
             named "ClosedPortsEndSuspicions" "R14.12" CrashChecks.closedPortsEndSuspicions
+            named "WatchersAskHelpers" "R14.13" CrashChecks.watchersAskHelpers
+            named "RelaysKeepTransmissions" "R8.8" SendChecks.relaysKeepTransmissions
             named "AcksTellTheDigest" "R16.2" SyncChecks.acksTellTheDigest
             named "SyncsTellWhatIsKnown" "R16.3" SyncChecks.syncsTellWhatIsKnown
             named "ItemsAreToldOnce" "R17.2" SharingChecks.itemsAreToldOnce

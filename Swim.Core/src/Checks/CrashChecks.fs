@@ -2,7 +2,7 @@ namespace Swim.Core
 
 open Swim
 
-/// Checks of the rule by which a closed port ends a suspicion (R14.12).
+/// Checks of the rules by which closed ports begin and end a suspicion (R14.12, R14.13).
 [<RequireQualifiedAccess>]
 module internal CrashChecks =
 
@@ -27,7 +27,19 @@ module internal CrashChecks =
             && (bringsNack || not probe.Nacks.IsEmpty)
         | ValueNone -> false
 
-    /// Checks that a suspect becomes unreachable exactly when a probe has failed both for this member and for a helper.
+    /// Whether the step handles a request to check the ports of this member.
+    let private isAskedAbout (seen: Observation<'Id>) (identity: 'Id) : bool =
+        let asks (header: PacketHeader<'Id>) : bool =
+            header.Kind = MessageKind.PingReq
+            && header.ProbeNumber = 0u
+            && Observation.same seen header.Named identity
+
+        seen.Rules.Config.Syncs
+        && match seen.Event with
+           | PacketReceived packet when asks packet.Header -> true
+           | _ -> ValueOption.exists asks seen.Before.PendingReply
+
+    /// Checks that a suspect becomes unreachable exactly when a probe has failed both for this member and for a helper, or else by another member's request.
     let onlyHelpersConfirmSilence (seen: Observation<'Id>) : bool =
         let concludes =
             Observation.isConclusion seen
@@ -44,6 +56,7 @@ module internal CrashChecks =
             elif row.Suspicion.IsUnreachable then
                 isUnreachable (Observation.suspicionOf seen seen.Before row.Identity)
                 || hasFailedForHelper seen (Row.record &row)
+                || isAskedAbout seen row.Identity
             else
                 not (concludes && hasFailedForHelper seen (Row.record &row)))
 
@@ -66,4 +79,35 @@ module internal CrashChecks =
                 && not (Observation.forAllUpdates seen.After (fun entry -> entry.Item <> down))
             else
                 obj.ReferenceEquals(seen.Before, seen.After) && seen.Effects.Count = 0
+        | _ -> true
+
+    /// Checks that the closed ports of a watched member make it Suspect and are put to helpers, and make it Down only if no third member is active.
+    let watchersAskHelpers (seen: Observation<'Id>) : bool =
+        match seen.Event with
+        | CrashSuspected peer when seen.Before.PendingReply.IsNone ->
+            let before = seen.Before.Members
+            let position = MemberTable.findActive seen.Rules.Identities peer before
+
+            let isRequest (packet: Packet<'Id>) : bool =
+                packet.Header.Kind = MessageKind.PingReq
+                && packet.Header.ProbeNumber = 0u
+                && Observation.same seen packet.Header.Named peer
+
+            if
+                position < 0
+                || before.Rows[position].LinkFaults > 0uy
+                || not (Observation.mayJudge seen)
+                || Observation.downIsFinal seen
+            then
+                obj.ReferenceEquals(seen.Before, seen.After) && seen.Effects.Count = 0
+            elif before.ActiveCount = 1 then
+                seen.After.Members.ActiveCount = 0
+            else
+                match MemberTable.tryFind seen.Rules.Identities peer seen.After.Members with
+                | ValueSome after when after.Status = MemberStatus.Suspect ->
+                    Observation.forAllPackets seen isRequest
+                // Our accusation can be the last confirmation that an old suspicion has waited for (R14.2).
+                | ValueSome after ->
+                    after.Status = MemberStatus.Down && before[position].Status = MemberStatus.Suspect
+                | ValueNone -> false
         | _ -> true

@@ -73,7 +73,8 @@ module internal HealthChecks =
             | PacketReceived packet when isNack packet.Header -> packet.Updates.Count + 1
             | PacketReceived packet -> packet.Updates.Count
             | ApplyMany(updates, _) -> updates.Count
-            | TimerFired(ProbeRandomMember _) -> 1
+            | TimerFired(ProbeRandomMember _)
+            | CrashSuspected _ -> 1
             | _ -> 0
 
         obj.ReferenceEquals(seen.Before.Members, seen.After.Members)

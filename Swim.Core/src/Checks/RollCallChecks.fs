@@ -175,6 +175,7 @@ module internal RollCallChecks =
         not seen.Rules.Config.Syncs
         || seen.Before.RollCall.Contact.IsNone
         || seen.Event.IsPortReportedClosed
+        || seen.Event.IsCrashSuspected
         || seen.After.Token <> seen.Before.Token
         || obj.ReferenceEquals(seen.Before.Members, seen.After.Members)
         || Observation.forAllUpdates seen.After (fun entry ->

@@ -305,3 +305,23 @@ module internal SendChecks =
             sends seen source Message.announce = isDue
             || (isDue && StrangerChecks.hasNoRoomForRecord seen packet)
         | _ -> true
+
+    /// R8.8: news is passed on in gossip only, to each member once, and with at most half of a budget or two packets of each kind.
+    let relaysKeepTransmissions (seen: Observation<'Id>) : bool =
+        let keepsHalf (kind: MessageKind) : bool =
+            let budget = Sizing.transmissions &seen.Rules.Config (seen.Before.Members.ActiveCount + 1)
+            let receivers = ResizeArray<'Id>()
+
+            for effect in seen.Effects do
+                match effect with
+                | Send packet when packet.Header.Kind = kind -> receivers.Add packet.Header.Destination
+                | _ -> ()
+
+            receivers.Count <= max 2 (budget - budget / 2)
+            && Seq.length (Seq.distinct receivers) = receivers.Count
+
+        not seen.Event.IsPassOnNews
+        || not (isQuiet seen)
+        || (obj.ReferenceEquals(seen.Before.Members, seen.After.Members)
+            && keepsHalf MessageKind.Gossip
+            && keepsHalf MessageKind.Items)

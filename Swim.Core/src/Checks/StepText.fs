@@ -111,6 +111,8 @@ module internal StepText =
         | HealthObserved isHealthy -> if isHealthy then "its host keeps up again" else "its host runs late"
         | StreamFailed peer -> "no stream leads to " + string peer
         | PortReportedClosed peer -> "the port of " + string peer + " is closed"
+        | CrashSuspected peer -> "the connection to " + string peer + " has ended, and its ports are closed"
+        | PassOnNews -> "asked to pass on its news"
         | Share(kind, name, content) ->
             "asked to share " + string kind + " '" + name + "' of " + string content.Length + " bytes"
         | ChangeState(StateChange.Fetch, item) -> "asked to fetch the shared state of " + string item.Owner

@@ -100,6 +100,15 @@ module internal Backlog =
             backlog.Index
             |> SlotIndex.findWhere entry.Hash (fun slot -> obj.ReferenceEquals(backlog.Entries[slot], entry))
 
+    /// Returns the most transmissions that any entry has left, or 0 if no entry waits.
+    let mostTransmissions (backlog: Backlog<'Item>) : int =
+        let rec waits (entry: BacklogEntry<'Item>) : bool =
+            not (isNull entry) && (slotOf entry backlog >= 0 || waits entry.Below)
+
+        match Array.tryFind (fun (bucket: Bucket<'Item>) -> waits bucket.Top) backlog.Buckets with
+        | Some bucket -> transmissionsOf bucket.Key
+        | None -> 0
+
     /// Creates the entry that takes the place of this one.
     let private successor
         (entry: BacklogEntry<'Item>)

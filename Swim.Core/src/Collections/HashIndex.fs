@@ -251,6 +251,37 @@ module internal HashIndex =
     let visitFrom (first: uint32) (visit: uint32 -> int -> bool) (root: IndexNode) : unit =
         walk first 0 true visit root |> ignore
 
+    let rec private walkBack
+        (last: uint32)
+        (level: int)
+        (isEdge: bool)
+        (visit: int -> bool)
+        (node: IndexNode)
+        : bool =
+        let mutable continues = true
+
+        if isNull node then
+            ()
+        elif isLeaf node then
+            let mutable slot = node.Entries.Length - 1
+
+            while continues && slot >= 0 do
+                continues <- placeOf node.Entries[slot] > last || visit (positionOf node.Entries[slot])
+                slot <- slot - 1
+        else
+            let edge = if isEdge then branch last level else Branches - 1
+            let mutable number = edge
+
+            while continues && number >= 0 do
+                continues <- walkBack last (level + 4) (isEdge && number = edge) visit node.Children[number]
+                number <- number - 1
+
+        continues
+
+    /// Visits positions in the reverse order of their places, from `last` on, until `visit` returns false.
+    let visitBackFrom (last: uint32) (visit: int -> bool) (root: IndexNode) : unit =
+        walkBack last 0 true visit root |> ignore
+
     /// Adds `position` under `hash`.
     let add (owner: Owner) (hash: int) (position: int) (root: IndexNode) : IndexNode =
         insert owner (entry (place hash) position) 0 root

@@ -127,10 +127,20 @@ module internal Evidence =
     let private ofMember rules (before: State<'Id>) input (after: State<'Id>) (event: SwimEvent<'Id>) =
         let identity = event.Identity
 
+        let closedPort () : Evidence<'Id> =
+            { about EvidenceKind.OwnClosedPortReport (after.Self false) with
+                Witnesses = [ identity ]
+            }
+
         match event.Kind with
         | SwimEventKind.MemberUp -> [ about EvidenceKind.Joined event.After ]
         | SwimEventKind.MemberSuspected ->
-            [ ofSuspicion EvidenceKind.Suspected event.After (rowOf rules after identity) ]
+            let suspected = ofSuspicion EvidenceKind.Suspected event.After (rowOf rules after identity)
+
+            if event.Cause = ChangeCause.ClosedPort then
+                [ closedPort (); suspected ]
+            else
+                [ suspected ]
         | SwimEventKind.MemberRefuted -> [ about EvidenceKind.Refuted event.After ]
         | SwimEventKind.MemberRenamed -> [ between EvidenceKind.Renamed event.Before event.After ]
         | SwimEventKind.MemberDown when event.HasAfter && event.After.HasLeft ->
@@ -141,9 +151,7 @@ module internal Evidence =
             [ { about EvidenceKind.Expired event.Before with Silent = [ identity ] } ]
         | SwimEventKind.MemberDown when event.Cause = ChangeCause.ClosedPort ->
             [
-                { about EvidenceKind.OwnClosedPortReport (after.Self false) with
-                    Witnesses = [ identity ]
-                }
+                closedPort ()
                 { about EvidenceKind.Expired event.Before with Witnesses = [ after.Identity ] }
             ]
         | SwimEventKind.MemberDown when event.HasAfter -> [ about EvidenceKind.ToldDown event.After ]

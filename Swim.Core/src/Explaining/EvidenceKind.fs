@@ -78,5 +78,5 @@ type EvidenceKind =
     | OwnSendFailure = 22uy
     // R14.12
     /// The machine of the member that the evidence names as its witness reported that member's port as
-    /// closed, so the observer declared it Down without waiting for the suspicion to time out.
+    /// closed, so the observer suspected it, or declared it Down without waiting for the suspicion to time out.
     | OwnClosedPortReport = 23uy

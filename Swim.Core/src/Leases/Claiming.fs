@@ -49,11 +49,15 @@ let private hasQuorum (step: LeaseContext<'Id>) (round: Round<'Id>) (goneBy: Awa
 ///
 /// This member would then be a quorum of an outdated electorate. Voters that were gone while this member still heard a holder cannot have replaced it. Neither
 /// can the other voters, if at least half of them grant the poll. The result is false for a strict member (R25.2), and also after `Reconfiguring.longWait`,
-/// because the member may then continue alone anyway.
+/// because the member may then continue alone anyway. A member that never continues alone keeps waiting while its seeds list a possible successor.
 let private mayBeOutdated (wonWitnessVotes: int64[]) (step: LeaseContext<'Id>) (poll: Round<'Id>) : bool =
+    let awaitsSeeds =
+        step.Times.MaxPartitionTime.IsNone && step.Surroundings.UnmetSeeds.Length > 0
+
     match step.Vote.Heard, step.State.Electorate with
     | Some(struct (_, heardAt)), Some electorate when
-        not step.Surroundings.IsStrict && step.Now.Since heardAt < Reconfiguring.longWait step
+        not step.Surroundings.IsStrict
+        && (awaitsSeeds || step.Now.Since heardAt < Reconfiguring.longWait step)
         ->
         let counts (voter: 'Id) : bool = (goneAt step voter).IsAfter(heardAt.Plus LeaseState.PauseTime)
 

@@ -16,6 +16,8 @@ type internal Facts =
     | HasWitness = 128
     /// R24.3: the process has recently renewed its row at the witness.
     | RenewsRow = 256
+    /// R22.17: evidence shows that the silent process is lost. For a lease that waits for such evidence, the driver also sets `Removed`.
+    | Lost = 512
     /// R25: the process has `StrictGuarantees`.
     | Strict = 1024
     /// A later process has the same address. The earlier process has ended, unless its address was reused while it was cut off.

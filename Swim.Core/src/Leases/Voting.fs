@@ -37,7 +37,9 @@ let private newsOf (state: LeaseState<'Id>) : News<'Id> =
 /// Whether the news that a member has sent still matches the member's state.
 let isCurrent (state: LeaseState<'Id>) (told: News<'Id>) : bool =
     let areSame (departures: struct ('Id * AwakeTime) list) (others: 'Id[]) : bool =
-        departures.Length = others.Length && Array.forall (isIn departures) others
+        // The lists are mostly empty, and the partial application would then allocate for nothing.
+        departures.Length = others.Length
+        && (others.Length = 0 || Array.forall (isIn departures) others)
 
     obj.ReferenceEquals(told.Electorate, state.Electorate)
     && obj.ReferenceEquals(told.Progress, state.Progress)

@@ -105,7 +105,7 @@ type Event<'Id when 'Id: equality> =
     /// Reports that a packet could not be sent to a member over a stream, so that a sync with it falls back
     /// to datagrams.
     | StreamFailed of
-        /// The member that a `StreamFailed` or `PortReportedClosed` event is about.
+        /// The member that a `StreamFailed`, `PortReportedClosed` or `CrashSuspected` event is about.
         peer: 'Id
     // R17
     /// Requests that the local member publish its metadata, the value of a key, or an event to all members.
@@ -140,7 +140,18 @@ type Event<'Id when 'Id: equality> =
         state: SharedItem<'Id>
     // R14.12
     /// Reports that the machine of a member has answered a datagram with "port unreachable". The member is
-    /// then Down at once if a probe of it has failed, through a helper too. Otherwise nothing changes.
+    /// then Down at once if a probe of it has failed, through a helper too, or if another member has found
+    /// its ports closed. Otherwise nothing changes.
     | PortReportedClosed of
-        /// The member that a `StreamFailed` or `PortReportedClosed` event is about.
+        /// The member that a `StreamFailed`, `PortReportedClosed` or `CrashSuspected` event is about.
         peer: 'Id
+    // R14.13
+    /// Reports that the connection to a member has ended, and that its UDP and TCP ports are closed. The
+    /// member becomes Suspect, and some other members are asked to check those ports too.
+    | CrashSuspected of
+        /// The member that a `StreamFailed`, `PortReportedClosed` or `CrashSuspected` event is about.
+        peer: 'Id
+    // R8.8
+    /// Requests that the local member pass on its fresh updates and shared items now, with up to half of their
+    /// transmissions.
+    | PassOnNews

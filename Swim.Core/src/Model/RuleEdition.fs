@@ -4,15 +4,17 @@ namespace Swim.Core
 type internal RuleEdition =
     /// All rules.
     | Current = 0uy
-    /// All rules except R12.15, so only an `Announce` lifts the tombstone of an identity that cannot renew. R16.12 and R17.10 are off
+    /// All rules except R14.13, so a `PingReq` says nothing about the ports of its target.
+    | NoWatch = 1uy
+    /// In addition, R12.15 is off, so only an `Announce` lifts the tombstone of an identity that cannot renew. R16.12 and R17.10 are off
     /// too, and every version counts from the Lamport clock.
-    | NoReadmission = 1uy
+    | NoReadmission = 2uy
     /// In addition, a `SyncRecords` always names a member that is Down in our view alone as Alive (R16.3).
-    | SecondRollCall = 2uy
+    | SecondRollCall = 3uy
     /// In addition, R14.10 and R14.11 are off, so any packet ends a roll call.
-    | FirstRollCall = 3uy
+    | FirstRollCall = 4uy
     /// In addition, R14.7 to R14.9 are off.
-    | NoRollCall = 4uy
+    | NoRollCall = 5uy
 
 [<RequireQualifiedAccess>]
 module internal RuleEdition =
@@ -22,6 +24,9 @@ module internal RuleEdition =
 
     /// Whether a sync names a member that is Down in our view alone as Suspect to a peer that lacks only such members (R16.3).
     let hasSuspectsInSyncs (edition: RuleEdition) : bool = edition < RuleEdition.SecondRollCall
+
+    /// Whether R14.13 holds.
+    let hasWatch (edition: RuleEdition) : bool = edition < RuleEdition.NoWatch
 
     /// Whether R12.15 holds.
     let hasReadmission (edition: RuleEdition) : bool = edition < RuleEdition.NoReadmission

@@ -247,6 +247,24 @@ type State<'Id> internal (source: State<'Id>) =
 
         MemberRecord.normal downIsFinal record
 
+    /// Returns the local member, its connection, and the first ten records of its table as one line of text.
+    override state.ToString() : string =
+        let table = state.Members
+        let shown = min table.Count 10
+
+        let records =
+            [
+                for position in 0 .. shown - 1 do
+                    let record = table[position]
+                    $"{record.Identity} {record.Status}"
+
+                if table.Count > shown then
+                    $"{table.Count - shown} more"
+            ]
+
+        let others = String.Join(", ", records)
+        $"{state.Identity}, incarnation {state.Incarnation}, {state.Connection}, members: [{others}]"
+
 /// Functions that create and read the protocol state of a member.
 [<RequireQualifiedAccess>]
 module State =

@@ -39,7 +39,8 @@ type internal Suspicion<'Id>
     /// Whether it lasts for its longest time once more (R14.3).
     member _.IsProlonged = isProlonged
 
-    /// Whether a probe of ours has failed, and a helper has said that the suspect did not answer it either (R14.12).
+    /// Whether a probe of ours has failed, and a helper has said that the suspect did not answer it either (R14.12), or another member has found
+    /// its ports closed (R14.13).
     member _.IsUnreachable = isUnreachable
 
     /// The token of the pending timer. With an old one the suspicion begins its full time again (R7.5).
@@ -73,7 +74,7 @@ type internal Suspicion<'Id>
     member _.Prolonged() =
         Suspicion(first, accusers, wanted, pending, true, isUnreachable, token, shortest, longest)
 
-    /// The same suspicion, whose suspect has answered neither us nor a helper (R14.12).
+    /// The same suspicion, whose suspect another member cannot reach either (R14.12, R14.13).
     member _.Unreachable() =
         Suspicion(first, accusers, wanted, pending, isProlonged, true, token, shortest, longest)
 

@@ -9,7 +9,7 @@ type SwimError =
     | DataTooBig = 1
     /// A rejoin (`ReuseDownIdentity` or `RejoinAsync`) was requested while the member was not Defunct.
     | NotUndead = 2
-    /// `ChangeIdentity` was called with the member's current identity.
+    /// `ChangeIdentity` was called with the member's current identity, or with one at its address that does not win over it.
     | SameIdentity = 3
     // R7.7, R12.6
     /// An operation that sends to the cluster was requested after the member had left, or a probe timer fired

@@ -28,8 +28,8 @@ type ChangeCause =
     /// The member table was full, so the record was replaced by that of another member.
     | Displacement = 6uy
     // R14.12
-    /// A probe of the member failed, and its machine then reported its port as closed. Only a member with
-    /// fast crash detection raises this cause.
+    /// The member did not answer, and its machine reported its port as closed. Only a member with fast crash
+    /// detection raises this cause.
     | ClosedPort = 7uy
 
 // R3.3

@@ -35,20 +35,24 @@ module internal ItemQueue =
 
             step.SetShared { step.State.Shared with Queue = queue }
 
+    /// Sends what is queued to one member, if any of it fits.
+    let gossipWith (step: StepContext<'Id>) (destination: 'Id) : unit =
+        let most = Sending.mostOf step PacketChannel.Datagram
+        let room = Answering.roomIn step most destination Message.items
+        let chosen = ResizeArray<SharedItem<'Id>>()
+
+        let struct (queue, _) = Backlog.fill step.Owner room 0 -1 chosen step.State.Shared.Queue
+
+        step.SetShared { step.State.Shared with Queue = queue }
+
+        if chosen.Count > 0 then
+            Sending.sendItems step Message.items destination PacketChannel.Datagram chosen
+
     /// Sends what is queued to `count` active members.
     let gossip (step: StepContext<'Id>) (count: int) : unit =
         if step.State.Shared.Queue.Count > 0 then
             for destination in Choosing.active step count ValueNone false do
-                let most = Sending.mostOf step PacketChannel.Datagram
-                let room = Answering.roomIn step most destination Message.items
-                let chosen = ResizeArray<SharedItem<'Id>>()
-
-                let struct (queue, _) = Backlog.fill step.Owner room 0 -1 chosen step.State.Shared.Queue
-
-                step.SetShared { step.State.Shared with Queue = queue }
-
-                if chosen.Count > 0 then
-                    Sending.sendItems step Message.items destination PacketChannel.Datagram chosen
+                gossipWith step destination
 
     /// R17.2, R17.4: removes an item from the queue, because a spent item is no longer gossiped.
     let withdraw (step: StepContext<'Id>) (event: SharedItem<'Id>) : unit =

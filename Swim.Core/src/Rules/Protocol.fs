@@ -124,6 +124,8 @@ module Protocol =
         | HealthObserved isHealthy -> Health.observe step isHealthy
         | StreamFailed peer -> Syncing.continueByDatagrams step peer
         | PortReportedClosed peer -> Crashes.portClosed step peer
+        | CrashSuspected peer -> Crashes.suspectCrash step peer
+        | PassOnNews -> Relaying.passOn step
         | Share(kind, key, content) -> unlessLeft step (fun step -> Sharing.share step kind key content)
         | AnswerEvent(asked, content) ->
             unlessLeft step (fun step -> Answering.answerEvent step asked content)

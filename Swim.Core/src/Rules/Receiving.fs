@@ -120,7 +120,9 @@ module internal Receiving =
         | MessageKind.Nack ->
             Health.hear step &header
             Probing.hearNack step source number
-        | MessageKind.PingReq -> Helping.ping step source named number
+        | MessageKind.PingReq ->
+            Crashes.hearRequest step named number
+            Helping.ping step source named number
         | MessageKind.IndirectPing -> Sending.send step source (Message.indirectAck named number)
         | MessageKind.IndirectAck -> Helping.forward step source named number
         | MessageKind.ForwardedAck -> Probing.acknowledgeForwarded step source named number

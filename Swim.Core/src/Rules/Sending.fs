@@ -341,11 +341,15 @@ module internal Sending =
         sendToAll step helpers message
         helpers
 
+    /// Sends what is queued to one member, if any of it fits.
+    let gossipWith (step: StepContext<'Id>) (destination: 'Id) : unit =
+        let header = headerTo step destination Message.gossip
+        load step &header false false
+
     /// R8.4: sends what is queued to `count` active members, as long as any of it fits.
     let gossipTo (step: StepContext<'Id>) count : unit =
         for destination in Choosing.withContact step count ValueNone false do
-            let header = headerTo step destination Message.gossip
-            load step &header false false
+            gossipWith step destination
 
     /// R8.2: sends what is queued to a few active members.
     let gossip (step: StepContext<'Id>) : unit =

@@ -40,7 +40,7 @@ module internal UpdateOrigin =
     /// A roll call that no member answered (R14.7).
     let rollCall = { ownTimer with Cause = ChangeCause.Probe }
 
-    /// A failed probe of this member, and the report that the port of its target is closed (R14.12).
+    /// The report that the port of a silent member is closed (R14.12, R14.13).
     let closedPort = spread ChangeCause.ClosedPort
 
     /// Another identity of this member, or of an impostor at its address.

@@ -95,6 +95,13 @@ public interface ISwimCluster
         CancellationToken cancellationToken = default
     );
 
+    /// <inheritdoc cref="ISwimControl.ChangeTagsAsync"/>
+    Task<IReadOnlyDictionary<string, string>> ChangeTagsAsync(
+        IReadOnlyDictionary<string, string> added,
+        IReadOnlyCollection<string> deleted,
+        CancellationToken cancellationToken = default
+    );
+
     /// <inheritdoc cref="SwimNode.PublishAsync"/>
     Task PublishAsync(
         string name,

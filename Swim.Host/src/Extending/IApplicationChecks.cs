@@ -7,6 +7,13 @@ namespace Swim.Host;
 /// </summary>
 internal interface IApplicationChecks
 {
+    /// <summary>Returns the mistakes that prevent startup, each with what to write.</summary>
+    IEnumerable<string> FindProblems(
+        IServiceProvider services,
+        IEnumerable<ServiceDescriptor> registrations,
+        SwimNodeOptions options
+    );
+
     /// <summary>Is called when the host begins to start, before the member does.</summary>
     /// <param name="registrations">The registrations of the services, which a check can read without creating a service.</param>
     void Attach(

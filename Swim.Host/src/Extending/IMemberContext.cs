@@ -63,6 +63,9 @@ internal interface IMemberContext
     /// <summary>Starts a check of a silent member's port. If the port is closed, <see cref="MemberView.Silences"/> says so later.</summary>
     void CheckPortOf(NodeIdentity process);
 
+    /// <inheritdoc cref="LostMembers.Inquire"/>
+    void InquireAbout(NodeIdentity process);
+
     /// <summary>Wraps a logger, so that it adds the names of members, escapes control codes, and never makes a caller wait.</summary>
     ILogger CreateLogger(ILogger logger);
 
@@ -119,4 +122,7 @@ internal interface IMemberContext
 
     /// <summary>Counts an ownership that begins or ends, also before the member starts. <see cref="MemberTraits.HasOwnership"/> tells all members whether this one has any.</summary>
     void CountOwnership(bool hasBegun);
+
+    /// <summary>Sets <see cref="MemberOffer.Origin"/>, also before the member starts.</summary>
+    void SetOrigin(string origin);
 }

@@ -36,8 +36,8 @@ internal enum Reach
     /// <inheritdoc cref="MemberReach.MayBeUnheard"/>
     MayBeUnheard = 2,
 
-    /// <summary>The member has seeds, and has never reached any of them.</summary>
-    SeedsUnanswered = 4,
+    /// <inheritdoc cref="MemberReach.AwaitsAdmission"/>
+    AwaitsAdmission = 4,
 
     /// <inheritdoc cref="MemberReach.AreOthersGone"/>
     OthersGone = 8,
@@ -59,6 +59,9 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public IReadOnlyDictionary<NodeIdentity, MemberSilence> Silences { get; init; } =
         ImmutableDictionary<NodeIdentity, MemberSilence>.Empty;
 
+    /// <inheritdoc cref="LostMembers.All"/>
+    public IReadOnlySet<NodeIdentity> Lost { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
+
     /// <summary>The processes that have left lately. The snapshot forgets a leave when another process takes the address.</summary>
     public IReadOnlySet<NodeIdentity> RecentLeaves { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
 
@@ -70,8 +73,10 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
-    /// <inheritdoc cref="Life.HasEndedSearch"/>
-    public bool HasEndedSearch { get; init; }
+    public Admission Admission { get; init; }
+
+    /// <inheritdoc cref="Admitter.Obstacle"/>
+    public string? AdmissionObstacle { get; init; }
 
     /// <summary>Whether the member can exchange direct messages. The packets of foca carry none.</summary>
     public bool HasChannels { get; init; }

@@ -22,9 +22,14 @@ internal sealed class HandoverDeadline(TimeProvider clock, TimeSpan shutdownTime
 
     private TimeSpan TimeLeft => shutdownTimeout - clock.GetElapsedTime(_stopBeganAt);
 
+    private TimeSpan TimeUntilReserve => TimeSpan.FromTicks(Math.Max((TimeLeft - Reserve).Ticks, 0));
+
     /// <summary>Starts the deadline when a host begins to stop. Returns null if the host has no shutdown timeout, or is not Microsoft's.</summary>
     public static HandoverDeadline? Begin(IServiceProvider services, TimeProvider clock) =>
         ReadShutdownTimeout(services) is { Ticks: > 0 } timeout ? new(clock, timeout) : null;
+
+    /// <summary>Returns a source that is cancelled when the reserve begins.</summary>
+    public CancellationTokenSource CancelAtReserve() => new(TimeUntilReserve, clock);
 
     /// <summary>Cancels a source once the handover must end. The result must be disposed asynchronously, and before that source.</summary>
     /// <param name="timeNeeded">Estimates the time that the handover still needs.</param>
@@ -39,7 +44,7 @@ internal sealed class HandoverDeadline(TimeProvider clock, TimeSpan shutdownTime
                 }
             },
             state: null,
-            dueTime: TimeSpan.FromTicks(Math.Max((TimeLeft - Reserve).Ticks, 0)),
+            dueTime: TimeUntilReserve,
             period: TimeSpan.FromMilliseconds(Math.Ceiling(Reserve.TotalMilliseconds / 50))
         );
 

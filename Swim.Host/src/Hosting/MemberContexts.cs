@@ -68,6 +68,16 @@ internal static class MemberContexts
             _ => cluster.WaitWhileJoiningAsync(cancellationToken),
         };
 
+    /// <summary>Waits until a member that has started may own keys (R17.12), or has ended.</summary>
+    public static Task WaitForAdmissionAsync(
+        this ISwimCluster cluster,
+        CancellationToken cancellationToken
+    ) =>
+        (cluster as SwimNode ?? (cluster as SwimService)?.Running)
+            ?.WaitForLifeAsync(life => life.IsAdmitted)
+            .WaitAsync(cancellationToken)
+        ?? Task.CompletedTask;
+
     /// <summary>Returns the context of a node or a service, or of the running member that a wrapper stands for; null for any other cluster.</summary>
     public static IMemberContext? FindWrappedContext(this ISwimCluster cluster) =>
         cluster.FindContext() ?? RunningNodes.Find(cluster.Identity)?.Context;

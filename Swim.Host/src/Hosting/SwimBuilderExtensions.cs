@@ -107,6 +107,27 @@ public static class SwimBuilderExtensions
     }
 
     /// <summary>
+    /// Makes the member drain at shutdown until the application's own work is done, such as its last game or upload.
+    /// </summary>
+    /// <remarks>
+    /// The member sets the tag <see cref="MemberMetadata.DrainingTag"/>, waits for <see cref="SwimOptions.DrainTime"/>, and then calls all
+    /// conditions. It leaves when they have completed, and only then does the host stop its other services, in whatever order they were registered.
+    /// The token is cancelled five seconds before the host's shutdown timeout, or after five sixths of a timeout below 30 seconds.
+    /// </remarks>
+    /// <param name="builder">The builder of the member.</param>
+    /// <param name="waitAsync">Gets the services of the host, and completes when the member may leave. An exception is logged, and ends that wait.</param>
+    public static ISwimBuilder AddDrainCondition(
+        this ISwimBuilder builder,
+        Func<IServiceProvider, CancellationToken, Task> waitAsync
+    )
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(waitAsync);
+        builder.Services.AddKeyedSingleton(builder.Name, new DrainCondition(waitAsync));
+        return builder;
+    }
+
+    /// <summary>
     /// Registers the handler that answers the queries with the given name, from other members and from the
     /// local one.
     /// </summary>

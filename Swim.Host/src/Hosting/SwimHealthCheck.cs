@@ -88,12 +88,14 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
         {
             Readiness.Left => new(failure, "left the cluster", null, data),
             Readiness.DeclaredDown => new(failure, "declared down by the cluster", null, data),
+            // ASP.NET Core answers 200 for Degraded, which would let a rollout stop the instances that have the state.
+            Readiness.Unadmitted => new(failure, $"not admitted to a cluster yet{hint}", null, data),
+            Readiness.Fetching => new(failure, $"the shared state is still arriving{hint}", null, data),
             _ when ThreadStarter.Shared.Waiting is [_, ..] threads => Degraded(
                 $"the system refuses threads: {Listed(threads)}{hint}"
             ),
             _ when count < minimumMembers => Degraded($"{count} of at least {minimumMembers} members{hint}"),
-            Readiness.Unadmitted => Degraded($"no seed has let this member in yet{hint}"),
-            Readiness.Fetching => Degraded($"the shared state is still arriving{hint}"),
+            Readiness.Alone => Degraded($"no seed has let this member in within AloneAfter{hint}"),
             _ => HealthCheckResult.Healthy($"{count} {(count == 1 ? "member" : "members")}{hint}", data),
         };
 

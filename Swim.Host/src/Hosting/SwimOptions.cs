@@ -160,7 +160,7 @@ public sealed class SwimOptions
     public TimeSpan? JoinTimeout { get; set; }
 
     /// <inheritdoc cref="SwimNodeOptions.AloneAfter"/>
-    public TimeSpan AloneAfter { get; set; } = SwimNodeOptions.DefaultAloneAfter;
+    public TimeSpan AloneAfter { get; set; } = Timeout.InfiniteTimeSpan;
 
     /// <inheritdoc cref="SwimNodeOptions.LeasesWaitForSeeds"/>
     public bool LeasesWaitForSeeds { get; set; }
@@ -169,7 +169,7 @@ public sealed class SwimOptions
     public bool StrictGuarantees { get; set; }
 
     /// <inheritdoc cref="SwimNodeOptions.FastCrashDetection"/>
-    public bool FastCrashDetection { get; set; }
+    public bool FastCrashDetection { get; set; } = true;
 
     /// <inheritdoc cref="SwimNodeOptions.SeedWarningDelay"/>
     public TimeSpan SeedWarningDelay { get; set; } = SwimNodeOptions.DefaultSeedWarningDelay;

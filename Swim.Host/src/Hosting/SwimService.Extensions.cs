@@ -47,26 +47,19 @@ internal sealed partial class SwimService
             attach(services, Context);
         }
 
-        AttachWebChecks();
         _ = services.GetKeyedService<EarlyDisposal>(name);
         AppDomain.CurrentDomain.ProcessExit += FinishAtExit;
     }
 
     /// <summary>
-    /// Attaches the production checks of Swim.Web. Their class is found by name, because the application may reference that package and call nothing in it.
+    /// Creates the production checks of Swim.Web. Their class is found by name, because the application may reference that package and call nothing in it.
     /// The findings are about the whole application, so a named member leaves the checks to the default member, if there is one.
     /// </summary>
-    private void AttachWebChecks()
-    {
-        if (
-            (name.Length == 0 || services.GetKeyedService<SwimService>(Options.DefaultName) is null)
-            && Type.GetType("Swim.Web.Checks.WebChecks, Swim.Web") is { } type
-            && Activator.CreateInstance(type) is IApplicationChecks checks
-        )
-        {
-            checks.Attach(services, registrations, Context);
-        }
-    }
+    private IApplicationChecks? CreateWebChecks() =>
+        (name.Length == 0 || services.GetKeyedService<SwimService>(Options.DefaultName) is null)
+        && Type.GetType("Swim.Web.Checks.WebChecks, Swim.Web") is { } type
+            ? Activator.CreateInstance(type) as IApplicationChecks
+            : null;
 
     /// <summary>
     /// Finishes the extensions when the process exits. A tool may return from its main method without stopping its host, and its messages must still arrive.

@@ -6,11 +6,15 @@ namespace Swim.Host;
 internal sealed partial class SwimService : IStoppingHost
 {
     private HandoverDeadline? _handoverDeadline;
+    private DrainConditions? _conditions;
 
     /// <summary>Whether the host stops, and the member told the others to send it no new work.</summary>
     public bool IsDraining { get; private set; }
 
     private StopTimes StopTimes => new(Settings.LeaveTimeout);
+
+    private DrainConditions Conditions =>
+        _conditions ??= new([.. services.GetKeyedServices<DrainCondition>(name)], services, Logger);
 
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
@@ -23,6 +27,9 @@ internal sealed partial class SwimService : IStoppingHost
         {
             _handoverDeadline ??= HandoverDeadline.Begin(services, Context.StopClock);
             await node.Stop.BeginAsync(this, cancellationToken).ConfigureAwait(false);
+
+            // A member that has left or was declared Down does not drain, but the application's work must still finish.
+            await Conditions.WaitAsync(_handoverDeadline, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {
@@ -59,7 +66,7 @@ internal sealed partial class SwimService : IStoppingHost
             Running = null;
             node.TestControls.ClosePorts();
             await node.Stop.CrashAsync(cancellationToken).ConfigureAwait(false);
-            await EndHandlersAsync().ConfigureAwait(false);
+            await EndHandlersAsync(new CancellationToken(canceled: true)).ConfigureAwait(false);
         }
     }
 
@@ -72,11 +79,14 @@ internal sealed partial class SwimService : IStoppingHost
     /// <summary>Work in progress may need the other members, so the member does not leave at once.</summary>
     public async Task DrainAsync(CancellationToken limit)
     {
-        if (
-            Settings.DrainTime is not { Ticks: > 0 } time
-            || Running is not { } node
-            || node.Members.Count == 0
-        )
+        if (Running is not { } node)
+        {
+            return;
+        }
+
+        var time = node.Members.Count > 0 ? Settings.DrainTime ?? TimeSpan.Zero : TimeSpan.Zero;
+
+        if (time == TimeSpan.Zero && !Conditions.Exist)
         {
             return;
         }
@@ -86,7 +96,11 @@ internal sealed partial class SwimService : IStoppingHost
 
         try
         {
-            await _tags.DrainAsync(node, limit).ConfigureAwait(false);
+            // The protocol of foca has no packets for tags.
+            if (node.Options.WireProtocol?.HasSharedItems != false)
+            {
+                await _tags.DrainAsync(node, limit).ConfigureAwait(false);
+            }
         }
         catch (SwimException exception) when (exception.Error == SwimError.NotConnected)
         {
@@ -104,5 +118,8 @@ internal sealed partial class SwimService : IStoppingHost
                 $"DrainTime ({time}) took all the time that the host has to stop, so requests in progress are cut off. Shorten it, or raise HostOptions.ShutdownTimeout."
             );
         }
+
+        // New work may arrive until the others know of the drain, so the conditions come last.
+        await Conditions.WaitAsync(_handoverDeadline, limit).ConfigureAwait(false);
     }
 }

@@ -123,11 +123,19 @@ internal sealed partial class SwimService(
     {
         Isolation?.ThrowIfCrashed();
         var settings = services.GetMemberSettings(name);
+        var webChecks = CreateWebChecks();
+
+        foreach (var problem in webChecks?.FindProblems(services, registrations, settings.Node) ?? [])
+        {
+            settings.Problems.Add(problem);
+        }
+
         StartupChecks.Run(services, name, settings, Context.Checks);
         Settings = settings.Options;
         Context.IsInsider = Settings.PrivatePages ? Settings.IsInstance : null;
         HostStart.Begin();
         AttachExtensions();
+        webChecks?.Attach(services, registrations, Context);
         return Task.CompletedTask;
     }
 

@@ -60,9 +60,9 @@ public static class SwimServiceCollectionExtensions
 
     /// <summary>Registers a health check for the cluster member.</summary>
     /// <remarks>
-    /// The check is Unhealthy before the member has started, while it drains or is Defunct, and after it has
-    /// failed. It is Degraded while fewer than <see cref="SwimOptions.MinimumMembers"/> members are active,
-    /// and while the member has seeds but has never reached one.
+    /// The check is Unhealthy until the member is admitted to a cluster and has its shared state, while it drains or is
+    /// Defunct, and after it has failed. It is Degraded while fewer than <see cref="SwimOptions.MinimumMembers"/>
+    /// members are active, and while the member acts alone because of <see cref="SwimOptions.AloneAfter"/>.
     /// </remarks>
     /// <param name="checks">The health checks to add this one to.</param>
     /// <param name="cluster">The name given to <c>AddSwim</c>; empty for the default one.</param>

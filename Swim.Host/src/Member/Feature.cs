@@ -77,7 +77,7 @@ internal abstract record Finding
     /// <param name="Member">The member that has got the request.</param>
     public sealed record SeedAnswered(NodeIdentity? Seed, NodeIdentity Member) : Finding;
 
-    /// <summary>The member has lost or regained all others, or the machine of a silent member has reported its port as closed (R22.5).</summary>
+    /// <summary>The member has lost or regained all others, or has new evidence about a silent member (R22.5, R22.17).</summary>
     public sealed record ReachChanged : Finding;
 
     /// <summary>The <see cref="SeedStates"/> have changed in a way that has no finding of its own.</summary>
@@ -86,11 +86,15 @@ internal abstract record Finding
     /// <summary>R13.5: another process keeps taking this member's address.</summary>
     public sealed record Displaced : Finding;
 
-    /// <summary>No process listens at any seed, so this member is the first instance.</summary>
+    /// <summary>No process listens at any seed.</summary>
     public sealed record NoSeedRuns : Finding;
 
     /// <summary>All lookups have ended, and the seeds name this member alone.</summary>
     public sealed record OnlySeed : Finding;
+
+    /// <summary>R17.7: the member has ended a fetch from a member that was ready.</summary>
+    /// <param name="IsComplete">Whether no item of that member is known to be missing.</param>
+    public sealed record Fetched(bool IsComplete) : Finding;
 
     /// <summary>What an operator has to fix, until it comes again without a text.</summary>
     public sealed record Problem(SwimHintKind Kind, string Subject, string? Text) : Finding;
@@ -101,7 +105,7 @@ internal abstract record Finding
     /// <summary>This member takes part again after it left (R6.3), or under another identity (R6.2).</summary>
     public sealed record Returned : Finding;
 
-    /// <summary>This member has left, and needs its current seeds to find a successor (R17.8).</summary>
+    /// <summary>A part of the member needs a fresh lookup of the seeds.</summary>
     public sealed record SeedsWanted : Finding;
 
     /// <summary>This member has written after its leave (R17.8).</summary>

@@ -223,6 +223,7 @@ internal sealed partial class HostedMember : IGuardedMember
             return error;
         }
 
+        connection?.IsFromMember = true;
         Paths.NotePacket(packet, connection);
 
         foreach (var feature in _features)

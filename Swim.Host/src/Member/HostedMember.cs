@@ -36,8 +36,16 @@ internal sealed partial class HostedMember
         (Repeats, _lateness) = (new(Logger, clock), new(this));
         Metadata = new OwnMetadata(this);
         Seeds = new SeedStates(this, seeds);
-        var seeks = Seeds.HasSources && options.AloneAfter > TimeSpan.Zero;
-        Life = new MemberLife(instance, Host.Life.AtStart(seeks, options.Config.Syncs), TellLife);
+        var mayWait = options.AloneAfter != TimeSpan.Zero;
+
+        // A member whose only seed is its own address waits too, because the members that have joined an earlier process may still run.
+        var admission = (Seeds.HasSources, options.Seeds.Count > 0 && mayWait) switch
+        {
+            (false, false) => Admission.Admitted,
+            _ => mayWait ? Admission.Waiting : Admission.Assumed,
+        };
+        var life = Host.Life.AtStart(Seeds.HasSources && mayWait, options.Config.Syncs, admission);
+        Life = new MemberLife(instance, life, TellLife);
         Writes = new OwnWrites(this);
         Runtime = new Route(this);
         _health = new HostHealth(options.Config);
@@ -100,7 +108,7 @@ internal sealed partial class HostedMember
             new MembershipLog(this),
             .. Paths.Features,
             Referrals,
-            .. Options.FastCrashDetection ? new Feature[] { new CrashWatch(this) } : [],
+            new NewsRelay(this),
             .. features.OfType<Feature>(),
             Repeats,
             _lateness,
@@ -244,7 +252,7 @@ internal sealed partial class HostedMember
     public void Move(NodeIdentity identity, string reason)
     {
         Log.Moved(Logger, Identity, identity, reason);
-        Instance.ChangeIdentity(identity, Runtime);
+        Instance.AssumeIdentity(identity, Runtime);
         Notice(new Finding.Returned());
     }
 

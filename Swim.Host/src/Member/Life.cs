@@ -50,11 +50,12 @@ internal sealed record Life
     /// <summary>Whether the member leaves because its application stops, and that application may still write (R17.8).</summary>
     public bool IsStopping { get; private init; }
 
-    /// <summary>
-    /// R17.12: whether the member can accept work, unless it is defunct. A member that acts alone can do so once it has no seed to wait for. Later instances do
-    /// not reset the flag, because a new pod that fails must not take the running pod out of service.
-    /// </summary>
-    public bool CanServe { get; private init; }
+    public Admission Admission { get; private init; }
+
+    public bool IsAdmitted => Admission > Admission.Waiting;
+
+    /// <summary>R17.12: whether the member can accept work, unless it is defunct.</summary>
+    public bool CanServe => IsCurrent && IsAdmitted;
 
     /// <summary>Whether the member has ever known a peer, or has stopped looking for peers. A rejoin does not reset this flag.</summary>
     public bool HasEndedSearch { get; private init; }
@@ -64,9 +65,8 @@ internal sealed record Life
         {
             LifeStage.Down => Readiness.DeclaredDown,
             LifeStage.Left or LifeStage.Stopped => Readiness.Left,
-            _ when CanServe => Readiness.Ready,
-            LifeStage.Fetching => Readiness.Fetching,
-            _ => Readiness.Unadmitted,
+            _ when CanServe => Admission == Admission.Assumed ? Readiness.Alone : Readiness.Ready,
+            _ => Admission == Admission.Waiting ? Readiness.Unadmitted : Readiness.Fetching,
         };
 
     /// <summary>Whether the member has known no peer since its start or its rejoin.</summary>
@@ -77,18 +77,27 @@ internal sealed record Life
     /// <summary>Whether the member has joined, and waits for no shared state.</summary>
     public bool HasState => HasJoined && !IsFetching;
 
+    /// <summary>Whether the application need no longer wait for the join, because the member has its state and may act, or never will.</summary>
+    public bool HasArrived => HasState && (IsAdmitted || Stage >= LifeStage.Down);
+
     public bool IsDefunct => Stage is LifeStage.Down or LifeStage.Left;
 
     /// <summary>Whether the member has left, and its application is finishing its last requests.</summary>
     public bool IsFinishing => Stage == LifeStage.Left && IsStopping;
 
+    /// <summary>Whether the member lacks no state that it knows of.</summary>
+    private bool IsCurrent { get; init; }
+
     /// <param name="seeks">Whether the member has seeds, and time to wait for them.</param>
     /// <param name="syncs">Whether the member's protocol can fetch states.</param>
-    public static Life AtStart(bool seeks, bool syncs) =>
+    /// <param name="admission">What the member may do from the start.</param>
+    public static Life AtStart(bool seeks, bool syncs, Admission admission) =>
         new Life
         {
             Stage = seeks ? LifeStage.Seeking : LifeStage.Alone,
             HoldsWrites = seeks && syncs,
+            IsCurrent = !seeks,
+            Admission = admission,
         }.Settled();
 
     /// <exception cref="InvalidOperationException">The transition from the current stage to <paramref name="next"/> is illegal.</exception>
@@ -116,7 +125,7 @@ internal sealed record Life
         life = life with
         {
             Stage = next,
-            CanServe = next == LifeStage.Ready || (next == LifeStage.Alone && HasEndedSearch),
+            IsCurrent = next is LifeStage.Ready or LifeStage.Alone,
             HasEndedSearch = HasEndedSearch || next > LifeStage.Alone,
         };
         return life.Settled();
@@ -133,12 +142,15 @@ internal sealed record Life
     public Life Meet(bool joins, bool isNewcomer = false)
     {
         var met = Become(HoldsWrites || joins ? LifeStage.Fetching : LifeStage.Ready);
-        return met with { CanServe = met.CanServe || (CanServe && isNewcomer && !HasEndedSearch) };
+        return met with { IsCurrent = met.IsCurrent || (CanServe && isNewcomer && !HasEndedSearch) };
     }
 
-    /// <summary>Sets <see cref="CanServe"/> for a member that acts alone and has never met a peer: true unless the member waits for a seed.</summary>
-    public Life ServeAlone(bool awaitsSeed = false) =>
-        Stage == LifeStage.Alone && !HasEndedSearch ? this with { CanServe = !awaitsSeed } : this;
+    /// <summary>Returns the life with a higher admission, which also ends the search for a cluster.</summary>
+    public Life Admit(Admission admission) =>
+        (Stage == LifeStage.Seeking ? Become(LifeStage.Alone) : this) with
+        {
+            Admission = admission,
+        };
 
     public Life ReleaseWrites() => (this with { HoldsWrites = false }).Settled();
 

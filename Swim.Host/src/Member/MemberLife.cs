@@ -55,8 +55,8 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
     /// <summary>Runs the waiting writes. It must not be called in the middle of a step of the core, because writes cannot run there.</summary>
     public void ReleaseWrites() => Publish(Now.ReleaseWrites());
 
-    /// <inheritdoc cref="Life.ServeAlone"/>
-    public void ServeAlone(bool awaitsSeed) => Publish(Now.ServeAlone(awaitsSeed));
+    /// <inheritdoc cref="Life.Admit"/>
+    public void Admit(Admission admission) => Publish(Now.Admit(admission));
 
     public void BeginStop() => Publish(Now.BeginStop());
 
@@ -79,14 +79,15 @@ internal sealed class MemberLife(SwimInstance<NodeIdentity> instance, Life first
     public void WhenWritable(Action write) => When(life => !life.HoldsWrites, write);
 
     /// <summary>
-    /// R17.7: returns the life after the member has met its first peer. Even a member that has admitted the peer may lack state: if the member is still seeking
-    /// a cluster, or if the peer is older.
+    /// R17.7: returns the life after the member has met its first peer. Even a member that has admitted the peer may lack state: if the member still waits
+    /// for admission, or if the peer is older.
     /// </summary>
     private Life Meet(Life life, SwimSnapshot<NodeIdentity> snapshot)
     {
         var isOlder = snapshot.Members.Any(one => IsOlder(one.Identity, snapshot.Identity));
         var joins =
-            snapshot.IsInFirstSync || (instance.Config.Syncs && (life.Stage == LifeStage.Seeking || isOlder));
+            snapshot.IsInFirstSync
+            || (instance.Config.Syncs && (life.Admission == Admission.Waiting || isOlder));
         return life.Meet(joins, isNewcomer: !isOlder);
     }
 

@@ -20,6 +20,7 @@ internal sealed class OwnMetadata(HostedMember member)
     private MemberOffer? _firstOffer;
     private MemberOffer? _wantedOffer;
     private MemberOffer? _saidOffer;
+    private string? _origin;
     private volatile string? _offerRefusal;
 
     // Whether streams pass; null until one has brought a packet or has failed.
@@ -108,7 +109,7 @@ internal sealed class OwnMetadata(HostedMember member)
 
     /// <summary>
     /// R20.1: metadata that is longer than a datagram is fetched over a stream. If none has ever passed, no member has it, so the aliases
-    /// yield.
+    /// and the origin yield.
     /// </summary>
     /// <param name="hasPassed">Whether a stream has brought a packet. Otherwise one to an active member has failed.</param>
     public void NoteStream(bool hasPassed)
@@ -117,7 +118,11 @@ internal sealed class OwnMetadata(HostedMember member)
         _doStreamsPass = hasPassed || _doStreamsPass == true;
         var hasChanged = wereBlocked != (_doStreamsPass == false);
 
-        if (hasChanged && _wantedOffer?.WithoutAliases is not null && !member.IsDefunct)
+        if (
+            hasChanged
+            && (_wantedOffer?.WithoutAliases is not null || _origin is not null)
+            && !member.IsDefunct
+        )
         {
             Say(_tags, _keys);
         }
@@ -125,7 +130,8 @@ internal sealed class OwnMetadata(HostedMember member)
 
     public void SayTraits()
     {
-        if (Traits != (_saidTraits ?? new()) && !member.IsDefunct && CanPublish)
+        // Only a member without syncs may have no metadata yet. Its peers do not wait for its mark (R17.12), so the mark alone publishes nothing.
+        if (Traits != (_saidTraits ?? new() { Mark = Traits.Mark }) && !member.IsDefunct && CanPublish)
         {
             Say(_tags, _keys);
         }
@@ -139,6 +145,18 @@ internal sealed class OwnMetadata(HostedMember member)
         if (!member.Life.Now.IsFinishing)
         {
             SayTraits();
+        }
+    }
+
+    /// <summary>Publishes <see cref="MemberOffer.Origin"/> whenever the tags and the offer leave room for it.</summary>
+    public void SetOrigin(string origin)
+    {
+        var isNews = origin != _origin;
+        _origin = origin;
+
+        if (isNews && CanPublish && !member.Life.Now.IsFinishing && !member.IsDefunct)
+        {
+            Say(_tags, _keys);
         }
     }
 
@@ -163,6 +181,16 @@ internal sealed class OwnMetadata(HostedMember member)
             offer = _saidOffer?.WithoutAliases ?? _saidOffer ?? _firstOffer;
             said = Encode(tags, keys, offer, field);
             refusal = exception.Message;
+        }
+
+        if (
+            _origin is not null
+            && (offer ?? MemberOffer.None) with { Origin = _origin } is var whole
+            && whole.ToTag().Length <= MemberOffer.MaxLength
+            && Fits(tags, keys, whole)
+        )
+        {
+            said = Encode(tags, keys, whole, field);
         }
 
         var wasRefused = _offerRefusal is not null;

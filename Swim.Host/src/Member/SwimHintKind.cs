@@ -134,4 +134,9 @@ public enum SwimHintKind
     /// A key of the shared state has a version that is far ahead of the local clock, so clocks do not order its writes.
     /// </summary>
     VersionAhead,
+
+    /// <summary>
+    /// The local member runs no jobs, because a cluster that it cannot join may be running at its seeds.
+    /// </summary>
+    NotAdmitted,
 }

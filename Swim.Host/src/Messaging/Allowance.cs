@@ -12,7 +12,7 @@ internal static class NameOwners
 {
     public static NameOwner Of(string name) =>
         name.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
-        || name.StartsWith("swim.", StringComparison.Ordinal)
+        || name.StartsWith("swim.forwarding.", StringComparison.Ordinal)
             ? NameOwner.Feature
             : NameOwner.Application;
 }

@@ -56,6 +56,15 @@ internal static class MessageErrors
         };
     }
 
+    public static SwimMessageException Unreached(PeerChannel channel, string topic) =>
+        new(
+            MessageError.Timeout,
+            $"{channel.Peer} has no room for '{topic}', and misses this message. The subscribers with room get it.{AdviceFor(channel)}"
+        )
+        {
+            MayHaveBeenHandled = true,
+        };
+
     public static SwimMessageException NotResolved(string name) =>
         new(
             MessageError.Timeout,

@@ -178,6 +178,7 @@ internal sealed class Messenger
     public void Tick()
     {
         _state.DueAt = MemberClock.Never;
+        Credit.PassStalledSubscribers();
         Transmissions.Expire();
         Stopping.AbortWaitsAfterTimeout();
         Connections.Tick();

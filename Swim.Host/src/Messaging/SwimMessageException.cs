@@ -19,7 +19,8 @@ public enum MessageError
     MemberGone,
 
     /// <summary>
-    /// The operation timed out. A message that timed out was not sent, but a call may have been handled.
+    /// The operation timed out. A message that timed out was not sent, but a call may have been handled,
+    /// and a publish may have reached other subscribers.
     /// </summary>
     Timeout,
 
@@ -46,7 +47,7 @@ public sealed class SwimMessageException(MessageError error, string message) : E
     /// <summary>The reason why the message or call failed.</summary>
     public MessageError Error => error;
 
-    /// <summary>Whether a handler may have run for the failed call. If false, it is safe to retry.</summary>
+    /// <summary>Whether a handler may have run for the failed call or publish. If false, it is safe to retry.</summary>
     public bool MayHaveBeenHandled { get; init; }
 
     /// <summary>

@@ -71,10 +71,11 @@ internal sealed class AssembledMember
             Joiner,
             dialer,
             Joiner is null ? null : new SeedPortCheck(Member),
-            Member.Seeds.AwaitsQuorum ? new SeedQuorum(Member) : null,
+            Admitter = new(Member, SeedReach),
             options.HasKeys ? null : new MergeWarning(Member),
             new ReverseJoin(Member),
             Silent = new(Member),
+            Lost = new(Member, Silent),
             JoinRequests = new(Member),
             Removed = new(Member),
             Member.Networks.IsLimited ? new OutsiderHint(Member, Diagnosis.Hints) : null,
@@ -97,7 +98,11 @@ internal sealed class AssembledMember
         ]);
         var form = Member.Guard.Credentials.Sending is null ? "plain" : "encrypted";
         Log.Started(Member.Logger, identity, options.ClusterName, world.Local, form);
-        BeginSearch(hasAddress: Member.Seeds.IsUnanswered);
+        Diagnosis.Joining.Begin(
+            hasSeeds: Joiner is null ? false
+            : Member.Seeds.IsUnanswered ? true
+            : null
+        );
     }
 
     public HostedMember Member { get; }
@@ -111,6 +116,8 @@ internal sealed class AssembledMember
 
     public MessengerFeed MessengerFeed { get; }
     public SilentMembers Silent { get; }
+    public LostMembers Lost { get; }
+    public Admitter Admitter { get; }
     public EndWatch EndWatch { get; }
     public ExtensionFeed ExtensionFeed { get; }
     public Handovers Handovers { get; }
@@ -186,17 +193,6 @@ internal sealed class AssembledMember
         member.Metadata.PublicKey = signatures?.PublicKey ?? default;
         member.Metadata.Traits = new(LosesKeys: world.Keys.Count > 0 && !world.CanSaveKeys);
         return member;
-    }
-
-    /// <param name="hasAddress">Whether a seed is known without a lookup.</param>
-    private void BeginSearch(bool hasAddress)
-    {
-        Member.Life.ServeAlone(awaitsSeed: hasAddress);
-        Diagnosis.Joining.Begin(
-            Joiner is null ? false
-            : hasAddress ? true
-            : null
-        );
     }
 
     private Feature[] StateFeatures(StateLifetimes lifetimes)

@@ -16,7 +16,7 @@ internal sealed class ExtensionFeed(Action<Action<Messenger>> post) : Feature
 
     public override void LifeChanged(Life before, Life after)
     {
-        if (MemberView.PhaseOf(before) != MemberView.PhaseOf(after))
+        if (MemberView.PhaseOf(before) != MemberView.PhaseOf(after) || before.Admission != after.Admission)
         {
             ScheduleComparison();
         }

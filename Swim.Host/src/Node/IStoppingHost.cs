@@ -10,5 +10,5 @@ internal interface IStoppingHost
     Task WithdrawAsync();
 
     /// <summary>Lets the registered handlers finish what the member has received, and then cancels them.</summary>
-    Task EndHandlersAsync();
+    Task EndHandlersAsync(CancellationToken shutdown);
 }

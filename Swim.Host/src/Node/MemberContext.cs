@@ -45,6 +45,7 @@ internal sealed class MemberContext : IMemberContext
     private volatile bool _isStopped;
     private bool _isFed;
     private int _ownerships;
+    private string? _origin;
 
     public MemberContext(MemberSetup setup, HostStart? hostStart = null)
     {
@@ -127,6 +128,7 @@ internal sealed class MemberContext : IMemberContext
         lock (_lock)
         {
             _attached = member;
+            PublishOrigin();
             PublishOwnership();
         }
 
@@ -243,6 +245,8 @@ internal sealed class MemberContext : IMemberContext
 
     public void CheckPortOf(NodeIdentity process) => _member?.CheckPortOf(process);
 
+    public void InquireAbout(NodeIdentity process) => _member?.InquireAbout(process);
+
     public ILogger CreateLogger(ILogger logger) =>
         new NamingLog(_scheduler.Queue(logger))
         {
@@ -285,6 +289,23 @@ internal sealed class MemberContext : IMemberContext
         {
             _ownerships += hasBegun ? 1 : -1;
             PublishOwnership();
+        }
+    }
+
+    public void SetOrigin(string origin)
+    {
+        lock (_lock)
+        {
+            _origin = origin;
+            PublishOrigin();
+        }
+    }
+
+    private void PublishOrigin()
+    {
+        if (_origin is { } origin)
+        {
+            _attached?.EditMetadata(metadata => metadata.SetOrigin(origin));
         }
     }
 

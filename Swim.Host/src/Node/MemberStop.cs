@@ -54,7 +54,7 @@ internal sealed class MemberStop(
     }
 
     /// <summary>Runs the last part of a host's stop. The extensions finish once more, because the last requests may have created new work.</summary>
-    /// <param name="shutdown">Is cancelled shortly before the host's time is up, and then ends a handover that still advances.</param>
+    /// <param name="shutdown">Is cancelled shortly before the host's time is up, and then ends a handover or a handler that still advances.</param>
     public async Task EndAsync(IStoppingHost host, CancellationToken shutdown)
     {
         using (var limit = new CancellationTokenSource(Leaving.UsualTime, scheduler.Clock))
@@ -64,7 +64,7 @@ internal sealed class MemberStop(
 
         await host.WithdrawAsync().ConfigureAwait(false);
         await DisposeAsync(shutdown).ConfigureAwait(false);
-        await host.EndHandlersAsync().ConfigureAwait(false);
+        await host.EndHandlersAsync(shutdown).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -3,8 +3,7 @@ namespace Swim.Host;
 /// <summary>Brings the steps of operators to the loop.</summary>
 /// <param name="loop">The loop of the member.</param>
 /// <param name="parts">The member.</param>
-/// <param name="joined">Completes when the member has joined a cluster, or acts alone.</param>
-internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts, Task joined) : ISwimKeys
+internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts) : ISwimKeys
 {
     private readonly ClusterKeys _keys = parts.Keys;
 
@@ -36,8 +35,9 @@ internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts, Task joined
 
     /// <summary>
     /// A member that is alone takes all steps of a change at once. If it only had not reached its cluster yet, it would drop the key that
-    /// it needs to join. So the change waits while the member is joining.
+    /// it needs to join. So the change waits for the member's admission, unless that depends on an operator.
     /// </summary>
+    /// <exception cref="InvalidOperationException">The member is not admitted.</exception>
     private async Task<string> ProposeWhenJoinedAsync(
         string keyId,
         Func<IReadOnlyList<SwimKey>> ring,
@@ -46,12 +46,24 @@ internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts, Task joined
     {
         if (parts.Member.Options.HasKeys)
         {
-            await Task.WhenAny(joined, loop.Completion).WaitAsync(stop).ConfigureAwait(false);
+            var decided = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            loop.Post(() => parts.Admitter.WhenDecided(() => Pool.Complete(decided)));
+            await Task.WhenAny(decided.Task, loop.Completion).WaitAsync(stop).ConfigureAwait(false);
+
+            if (
+                parts.Member.Life.Now.Admission < Admission.Assumed
+                && parts.Admitter.Obstacle is { } obstacle
+            )
+            {
+                throw new InvalidOperationException(
+                    $"The keys cannot change before this member is admitted. {obstacle}"
+                );
+            }
         }
 
         await ProposeAsync(keyId, ring, stop).ConfigureAwait(false);
 
-        if (parts.Member.Seeds.IsUnanswered)
+        if (parts.Member.Life.Now.Admission == Admission.Assumed)
         {
             Log.KeysChangedAlone(parts.Member.Logger);
         }

@@ -28,15 +28,17 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             Reach =
                 (reach.MayBeCutOff ? Reach.MayBeCutOff : Reach.Normal)
                 | (reach.MayBeUnheard ? Reach.MayBeUnheard : Reach.Normal)
-                | (Member.Seeds.IsUnanswered ? Reach.SeedsUnanswered : Reach.Normal)
+                | (reach.AwaitsAdmission ? Reach.AwaitsAdmission : Reach.Normal)
                 | (reach.AreOthersGone ? Reach.OthersGone : Reach.Normal)
                 | (snapshot.IsCallingRoll ? Reach.CallingRoll : Reach.Normal),
             Silences = parts.Silent.All,
+            Lost = parts.Lost.All,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
             IsJoinIncomplete = parts.Handovers.Doubt.IsActiveIn(life),
             AwaitsSync = parts.Handovers.Joining.AwaitsSync,
             Seeds = Member.Seeds.Known,
-            HasEndedSearch = life.HasEndedSearch,
+            Admission = life.Admission,
+            AdmissionObstacle = parts.Admitter.Obstacle,
             HasChannels = Options.HasMessages,
             HasSyncs = Options.Config.Syncs,
             OfferRefusal = Member.Metadata.OfferRefusal,
@@ -48,6 +50,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     public void Feed(AttachedExtensions extensions) => parts.ExtensionFeed.Begin(extensions, ReadView);
 
     public void CheckPortOf(NodeIdentity process) => post(() => parts.Silent.CheckPort(process));
+
+    public void InquireAbout(NodeIdentity process) => post(() => parts.Lost.Inquire(process));
 
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow());

@@ -47,6 +47,31 @@ public static class SwimClusterExtensions
             .OfType<SwimBeliefs>();
     }
 
+    /// <summary>Sends a query, waits until it has ended, and returns the answers together with the members that have not answered.</summary>
+    /// <remarks>The members that count as asked are those that are active and match the filter when the query begins, including the local member.</remarks>
+    /// <inheritdoc cref="SwimNode.QueryAsync"/>
+    public static async Task<QueryResult> CollectAnswersAsync(
+        this ISwimCluster cluster,
+        string name,
+        ReadOnlyMemory<byte> payload = default,
+        TimeSpan? timeout = null,
+        MemberFilter? filter = null,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        var query = cluster.QueryAsync(name, payload, timeout, filter, cancellationToken);
+
+        // The property Snapshot would block while the member of a service has not started.
+        var before = await cluster
+            .WatchAsync(cancellationToken)
+            .FirstAsync(cancellationToken)
+            .ConfigureAwait(false);
+        var answers = await query.ToListAsync(cancellationToken).ConfigureAwait(false);
+        var asked = (filter ?? MemberFilter.All).AskedIn(before.Snapshot);
+        return new(answers, [.. asked.Except(answers.Select(answer => answer.Member))]);
+    }
+
     /// <summary>
     /// Publishes an event with a UTF-8 text payload to all members, including the local one. Subscribers read
     /// it from <see cref="ClusterEvent.Text"/>.

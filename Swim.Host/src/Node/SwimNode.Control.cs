@@ -7,7 +7,7 @@ public sealed partial class SwimNode : ISwimControl
 {
     private static readonly TimeSpan DefaultJoinTimeout = TimeSpan.FromSeconds(5);
 
-    /// <inheritdoc/>
+    /// <inheritdoc cref="ISwimControl.ChangeTagsAsync"/>
     public async Task<IReadOnlyDictionary<string, string>> ChangeTagsAsync(
         IReadOnlyDictionary<string, string> added,
         IReadOnlyCollection<string> deleted,

@@ -23,13 +23,13 @@ public sealed partial class SwimNode
     /// cluster's tags and shared state.
     /// </summary>
     /// <remarks>
-    /// Unlike <see cref="WaitUntilActiveAsync"/>, this also completes for a member that is alone.
-    /// It waits while the state keeps arriving, and ends with a warning in the log if the rest cannot come, or nothing arrives for
-    /// <see cref="SwimNodeOptions.AloneAfter"/>. After <see cref="RejoinAsync"/>, it waits for the state again.
+    /// Unlike <see cref="WaitUntilActiveAsync"/>, this also completes for a member that begins a cluster alone.
+    /// It does not complete while a cluster that the member cannot join may be running at its seeds. If the rest of the
+    /// state cannot come, it completes with a warning in the log. After <see cref="RejoinAsync"/>, it waits for the state again.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public Task WaitWhileJoiningAsync(CancellationToken cancellationToken = default) =>
-        Life.HasState
+        Life.HasArrived
             ? Task.CompletedTask
             : NoteWait((_rejoined ?? _fetched).WaitAsync(cancellationToken), "a wait for the join");
 
@@ -139,14 +139,6 @@ public sealed partial class SwimNode
             );
         }
 
-        if (Member.Options.FastCrashDetection && !SwimNodeOptions.AllowsFastCrashDetection(config))
-        {
-            throw new ArgumentException(
-                "MaxLocalHealth and SuspicionConfirmations must stay above 0, and DownIsFinal off, because the node has FastCrashDetection.",
-                nameof(config)
-            );
-        }
-
         if (
             Member.Options.Signing != SwimSigning.None
             && config.MaxPacketSize < SwimNodeOptions.MinSignedPacket
@@ -172,6 +164,6 @@ public sealed partial class SwimNode
     private void Rejoin()
     {
         Member.Rejoin();
-        _rejoined = WaitForLifeAsync(life => life.HasState);
+        _rejoined = WaitForLifeAsync(life => life.HasArrived);
     }
 }

@@ -51,8 +51,9 @@ public sealed partial class SwimNode
     /// works even if the state is full.
     /// </summary>
     /// <remarks>
-    /// The key's space is reclaimed after an hour, or within minutes while more than half of the capacity for
-    /// keys is in use. A member that was cut off for more than ten minutes may restore the key.
+    /// The key's space is reclaimed once an hour has passed and 4,096 further keys have been removed, or within
+    /// minutes while more than half of the capacity for keys is in use. Only after that can a member that was
+    /// cut off restore the key.
     /// </remarks>
     /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
     /// <param name="cancellationToken">

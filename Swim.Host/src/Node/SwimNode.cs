@@ -65,7 +65,7 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
                 messenger.Use(_loop.Streams, _loop.Sockets),
                 CloseAsync
             );
-            _loop.Start(Member, Failed);
+            _loop.Start(Member, _parts.Diagnosis.Hints.CountByKind, Failed);
         }
         catch
         {
@@ -74,8 +74,9 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
             throw;
         }
 
-        Keys = new NodeKeys(_loop, _parts, WaitForJoinAsync());
-        _fetched = WaitForLifeAsync(life => life.HasState);
+        Keys = new NodeKeys(_loop, _parts);
+        _ = WaitForJoinAsync();
+        _fetched = WaitForLifeAsync(life => life.HasArrived);
         Begin(isOfService: ofService is not null);
     }
 
@@ -178,10 +179,10 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
     /// it is, it owns no partition keys and runs no jobs.
     /// </summary>
     /// <remarks>
-    /// Joining ends when the member learns of another member, finds that no process listens at any seed, or
-    /// has waited for <see cref="SwimNodeOptions.AloneAfter"/>.
+    /// Joining ends when the member learns of another member, or begins a cluster because it is the only one of its
+    /// seeds that runs. A silent seed does not end it, unless <see cref="SwimNodeOptions.AloneAfter"/> is set.
     /// </remarks>
-    public bool IsJoining => Life.Stage == LifeStage.Seeking;
+    public bool IsJoining => Life is { HasMetNobody: true, Admission: Admission.Waiting };
 
     /// <summary>
     /// The other members that are active (Alive or Suspect), in no particular order. The local member is not

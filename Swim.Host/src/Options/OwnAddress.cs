@@ -23,6 +23,7 @@ internal enum AddressLife
 /// <param name="IsDown">Whether its interface has no link.</param>
 /// <param name="Life">Stable if the system does not tell.</param>
 /// <param name="PrefixLength">The bits of the address that name its network; null if the system does not tell.</param>
+/// <param name="IsOnLoopback">Whether the loopback interface has it. Servers behind a load balancer with direct return keep the shared address there.</param>
 internal readonly record struct OwnAddress(
     IPAddress Address,
     string Interface,
@@ -30,7 +31,8 @@ internal readonly record struct OwnAddress(
     bool IsDefault = false,
     bool IsDown = false,
     AddressLife Life = AddressLife.Stable,
-    int? PrefixLength = null
+    int? PrefixLength = null,
+    bool IsOnLoopback = false
 )
 {
     // Every machine with such software has the same address there.
@@ -73,7 +75,7 @@ internal readonly record struct OwnAddress(
             .GroupBy(one =>
                 (
                     one.ReachesSeeds,
-                    !one.IsBridge || one.IsDefault,
+                    !(one.IsBridge || one.IsOnLoopback) || one.IsDefault,
                     one.IsIPv4,
                     one.Life,
                     one.IsPrivate,
@@ -106,12 +108,19 @@ internal readonly record struct OwnAddress(
         ).FirstOrDefault(source);
 
     /// <summary>
-    /// Returns the address that counts as reaching a seed which is an address of this machine. A secondary IPv4 address may be a floating one that later moves
-    /// to another machine, so the primary address of its network takes its place. Systems list that address first. Any other address counts for itself,
-    /// because a tunnel or a second card looks the same as a floating address on an interface of its own.
+    /// Returns the address that counts in place of another address of this machine. An address that was added to a network of its interface, or without a
+    /// network, may be a floating one that later moves to another machine. So the oldest address takes its place.
     /// </summary>
-    public static IPAddress PrimaryFor(IReadOnlyList<OwnAddress> own, OwnAddress seed) =>
-        own.FirstOrDefault(one => one.Interface == seed.Interface && one.IsInSubnetWith(seed), seed).Address;
+    /// <param name="own">The addresses of the machine, with the oldest of each interface first.</param>
+    /// <param name="address">The address that a route or a seed names.</param>
+    public static IPAddress PrimaryFor(IReadOnlyList<OwnAddress> own, IPAddress address) =>
+        (
+            from added in own
+            where added.Address.Equals(address)
+            from older in own
+            where older.IsPrimaryOf(added)
+            select older.Address
+        ).FirstOrDefault(address);
 
     public bool IsWithin(string? within) =>
         within is null ? !IPAddress.IsLoopback(Address)
@@ -122,11 +131,14 @@ internal readonly record struct OwnAddress(
     private bool IsInNetworkOf(IPAddress other) =>
         other.GetAddressBytes().AsSpan().StartsWith(Address.GetAddressBytes().AsSpan(0, 8));
 
-    private bool IsInSubnetWith(OwnAddress other) =>
-        IsIPv4
-        && other.IsIPv4
-        && PrefixLength is { } bits and > 0 and < 32
-        && new IPNetwork(Address, bits).Contains(other.Address);
+    private bool IsPrimaryOf(OwnAddress other) =>
+        (Interface, IsIPv4, Life) == (other.Interface, other.IsIPv4, other.Life)
+        && !IsLinkLocal
+        && !IsOnLoopback
+        && (
+            other.PrefixLength == (IsIPv4 ? 32 : 128)
+            || (PrefixLength is { } bits and > 0 && new IPNetwork(Address, bits).Contains(other.Address))
+        );
 
     private bool NameBeginsWith(string prefix) => Interface.StartsWith(prefix, StringComparison.Ordinal);
 }

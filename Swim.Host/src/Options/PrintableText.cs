@@ -43,6 +43,20 @@ internal static partial class PrintableText
         return $"'{Of(text[..length])}...'";
     }
 
+    /// <summary>Returns the lines of a message as one line of at most that length. If the message is longer, the line ends with an ellipsis.</summary>
+    public static string Excerpt(string message, int maxLength)
+    {
+        var line = message.ReplaceLineEndings(" ").TrimEnd();
+
+        if (line.Length <= maxLength)
+        {
+            return line;
+        }
+
+        var length = char.IsLowSurrogate(line[maxLength - 1]) ? maxLength - 2 : maxLength - 1;
+        return $"{line[..length]}…";
+    }
+
     /// <summary>Returns the text with each encryption key replaced, also one in quotes that has lost its padding.</summary>
     public static string WithoutKeys(string text) => KeyText().Replace(text, "(a key)");
 

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>A check of a member's set-up. The table in <c>docs/production.md</c> lists them all.</summary>
+/// <summary>A check of a member's set-up. The table in <c>docs/production-checks.md</c> lists them all.</summary>
 /// <param name="Id">The name by which settings and pipelines refer to it. It never changes.</param>
 /// <param name="IsAdvice">
 /// Whether a finding is only a warning in the log and in <c>swim doctor</c>. Such a check can only guess, so it must not fail a deployment.
@@ -29,8 +29,8 @@ internal sealed record ProductionCheck(string Id, bool IsAdvice)
     public static ProductionCheck HiddenCrashes { get; } = Define("hidden-crashes", isAdvice: true);
     public static ProductionCheck LoginKeysLocal { get; } = Define("login-keys-local", isAdvice: true);
     public static ProductionCheck NoAffinity { get; } = Define("no-affinity", isAdvice: true);
-    public static ProductionCheck NoPresence { get; } = Define("no-presence", isAdvice: true);
-    public static ProductionCheck NoRateLimits { get; } = Define("no-rate-limits", isAdvice: true);
+    public static ProductionCheck NoPresence { get; } = Define("no-presence");
+    public static ProductionCheck NoRateLimits { get; } = Define("no-rate-limits");
 
     private static ProductionCheck Define(string id, bool isAdvice = false)
     {

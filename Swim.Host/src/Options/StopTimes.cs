@@ -38,7 +38,7 @@ internal readonly record struct StopTimes(TimeSpan LeaveTimeout)
     /// <summary>The time for the running calls and the waiting messages that delay the farewell.</summary>
     public TimeSpan PendingCalls => 0.75 * LeaveTimeout;
 
-    /// <summary>The time for the registered handlers to read the messages that have arrived.</summary>
+    /// <summary>How long a stop waits for a registered handler that has no unread messages, or that reads none while the host has no shutdown timeout.</summary>
     public TimeSpan Handlers => LeaveTimeout;
 
     /// <summary>The time for writing the queued log entries.</summary>

@@ -43,7 +43,11 @@ public sealed partial record SwimNodeOptions
         [
             () => RequireAdvertised(names),
             () => RequireAllowedNetworks(names),
-            () => RequireDurationOrZero(AloneAfter, nameof(AloneAfter)),
+            () =>
+                RequireDurationOrZero(
+                    AloneAfter == Timeout.InfiniteTimeSpan ? TimeSpan.Zero : AloneAfter,
+                    nameof(AloneAfter)
+                ),
             () => RequireDurationOrZero(SeedWarningDelay, nameof(SeedWarningDelay)),
             () => RequireName(ClusterName, nameof(ClusterName)),
             RequireAcceptedNames,
@@ -55,7 +59,7 @@ public sealed partial record SwimNodeOptions
             RequireKnownChecks,
             () => RequireDuration(SeedRefreshPeriod ?? TimeSpan.FromDays(1), nameof(SeedRefreshPeriod)),
             () => RequirePath(MembersPath, names.MembersFile, "to remember nothing"),
-            RequireProtocol,
+            () => Config.Validate(),
             RequireJoinRetries,
             () => RequireDuration(LeaveTimeout, nameof(LeaveTimeout)),
             () => RequireCapacity(ReceiveQueueCapacity, nameof(ReceiveQueueCapacity)),
@@ -67,16 +71,6 @@ public sealed partial record SwimNodeOptions
     /// <summary>R14.12 needs the Nacks of helpers, the memory of a suspicion, and a Down that can be refuted.</summary>
     internal static bool AllowsFastCrashDetection(SwimConfig config) =>
         config is { MaxLocalHealth: > 0, SuspicionConfirmations: > 0, DownIsFinal: false };
-
-    private void RequireProtocol()
-    {
-        Config.Validate();
-        Require(
-            !FastCrashDetection || AllowsFastCrashDetection(WireProtocol?.Adapt(Config) ?? Config),
-            nameof(FastCrashDetection),
-            "needs the preset Lan, Wan or Local, with MaxLocalHealth and SuspicionConfirmations above 0, without DownIsFinal, and without a protocol of foca. Turn it off, or change those"
-        );
-    }
 
     private void RequireJoinRetries()
     {

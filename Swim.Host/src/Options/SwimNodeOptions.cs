@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
@@ -14,6 +15,20 @@ public sealed partial record SwimNodeOptions
 {
     /// <summary>The query that every node answers, with nothing: that it answers is the answer.</summary>
     internal const string PingQuery = "ping";
+
+    /// <summary>Creates options with the default values.</summary>
+    public SwimNodeOptions() { }
+
+    // The second parameter tells this constructor from the private one that the compiler writes for `with`, which copies every field.
+    /// <summary>
+    /// Copies options. F# has no <c>with</c> for this type, and changes an option by writing <c>SwimNodeOptions(options, Name = "a")</c>.
+    /// </summary>
+    /// <param name="original">The options to copy.</param>
+    /// <param name="bindEndPoint">The <see cref="BindEndPoint"/> of the copy, or null to keep it.</param>
+    [SetsRequiredMembers]
+    public SwimNodeOptions(SwimNodeOptions original, IPEndPoint? bindEndPoint = null)
+        : this(original ?? throw new ArgumentNullException(nameof(original))) =>
+        BindEndPoint = bindEndPoint ?? BindEndPoint;
 
     /// <summary>The endpoint to listen on. Port 0 takes a free port.</summary>
     /// <remarks>
@@ -154,19 +169,18 @@ public sealed partial record SwimNodeOptions
 
     /// <summary>
     /// How long a member waits for a seed to answer before it acts as a cluster of one, and for a shared state that
-    /// has stopped arriving, from zero to one day. The default is 30 seconds.
+    /// has stopped arriving, from zero to one day. With the default, <see cref="Timeout.InfiniteTimeSpan"/>, it
+    /// waits for as long as a cluster may be running.
     /// </summary>
     /// <remarks>
-    /// The member keeps trying its seeds afterwards. See <see cref="SwimNode.IsJoining"/>. With the default, jobs wait longer for
-    /// a silent seed, because they may be running there. Any other value applies to jobs too, unless <see cref="LeasesWaitForSeeds"/> is set.
+    /// With a limit, a member that is cut off from its seeds owns all keys, and runs the jobs a second time unless
+    /// <see cref="LeasesWaitForSeeds"/> is set. It keeps trying its seeds. See <see cref="SwimNode.IsJoining"/>.
     /// </remarks>
-    public TimeSpan AloneAfter { get; init; } = DefaultAloneAfter;
-
-    internal static TimeSpan DefaultAloneAfter => TimeSpan.FromSeconds(30);
+    public TimeSpan AloneAfter { get; init; } = Timeout.InfiniteTimeSpan;
 
     /// <summary>
-    /// Whether jobs, leaders and workers wait for a silent seed until their <c>MaxPartitionTime</c>, even if
-    /// <see cref="AloneAfter"/> is set to another time above zero. The default is false.
+    /// Whether jobs, leaders and workers keep waiting for a silent seed when a time above zero in
+    /// <see cref="AloneAfter"/> has passed. The default is false.
     /// </summary>
     public bool LeasesWaitForSeeds { get; init; }
 
@@ -215,11 +229,14 @@ public sealed partial record SwimNodeOptions
     public SwimConfig Config { get; init; } = SwimConfig.Lan();
 
     /// <summary>
-    /// Whether a member that has stopped answering is declared Down at once if its machine reports its port as closed.
-    /// Among three or more members, a crashed process is then known in about two probe periods. The default is false.
+    /// Whether a member that has stopped answering is declared Down at once if two members find its ports closed. Each member
+    /// keeps an idle connection to one other member for that, so a crashed process is known in a fraction of a second. The default is true.
     /// </summary>
-    /// <remarks>A firewall that rejects the packets for a running member can make that member Down too, until it refutes.</remarks>
-    public bool FastCrashDetection { get; init; }
+    /// <remarks>
+    /// A firewall that rejects the packets for a running member can make that member Down too, until it refutes. The option needs TCP, and has no effect with
+    /// <see cref="SwimConfig.DownIsFinal"/>, or if <see cref="SwimConfig.MaxLocalHealth"/> or <see cref="SwimConfig.SuspicionConfirmations"/> is 0.
+    /// </remarks>
+    public bool FastCrashDetection { get; init; } = true;
 
     /// <summary>
     /// The delay before the member first retries its seeds. Each further delay doubles, up to
@@ -356,6 +373,9 @@ public sealed partial record SwimNodeOptions
 
     /// <summary>The addresses of the machine, for these seeds; null asks the system. For tests.</summary>
     internal Func<IEnumerable<IPAddress>, IReadOnlyList<OwnAddress>>? ListAddresses { get; init; }
+
+    /// <summary>Whether a test cluster, whose seeds are its running hosts, no longer lists an endpoint; null outside of a test cluster.</summary>
+    internal Predicate<IPEndPoint>? IsUnlisted { get; init; }
 
     internal bool ChoosesAddress => AdvertiseEndPoint is null && IsAny(BindEndPoint.Address);
 

@@ -30,12 +30,17 @@ internal sealed class StatePage(SwimNode? node) : IDashboardPage
 
         var chosen = states
             .Where(state => state.Key.Contains(request.LookUp ?? "", StringComparison.OrdinalIgnoreCase))
-            .OrderBy(state => state.Key, StringComparer.Ordinal)
             .ToList();
         var remaining = node is null
             ? []
             : await node.ReadLifetimesAsync(cancellationToken).ConfigureAwait(false);
-        var rows = chosen.ConvertAll(state =>
+
+        // Only the rows that the page shows are built, because the state may have thirty times as many keys.
+        var shown = chosen
+            .OrderBy(state => state.Key, StringComparer.Ordinal)
+            .Take(PageDocument.MaxRows)
+            .ToList();
+        var rows = shown.ConvertAll(state =>
             RowOf(
                 state,
                 remaining.TryGetValue(state.Key, out var left) ? request.Now + left : null,
@@ -46,7 +51,13 @@ internal sealed class StatePage(SwimNode? node) : IDashboardPage
 
         return new PageContent(
             "State",
-            [new("keys", "Keys", Columns, rows) { EmptyText = "No key contains this text." }]
+            [
+                new("keys", "Keys", Columns, rows)
+                {
+                    EmptyText = "No key contains this text.",
+                    Omitted = chosen.Count - rows.Count,
+                },
+            ]
         )
         {
             Summary =

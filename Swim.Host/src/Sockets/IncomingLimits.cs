@@ -15,7 +15,11 @@ internal sealed class IncomingLimits(StreamSettings settings, NodeTelemetry tele
     public bool TryMakeRoom(List<TcpLink> links, IPAddress from, Action<TcpLink> remove)
     {
         var incoming = links.FindAll(link => link.IsIncoming);
-        var fromThere = incoming.FindAll(link => link.Remote.Address.Equals(from));
+
+        // Members do not count, because all of them have one address on one machine or behind a sidecar.
+        var fromThere = incoming.FindAll(link =>
+            link.Remote.Address.Equals(from) && !link.Connection.IsFromMember
+        );
         var isAddressFull = fromThere.Count >= settings.MaxIncomingPerAddress;
 
         if (!isAddressFull && incoming.Count < settings.MaxIncoming)

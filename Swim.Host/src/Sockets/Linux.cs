@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Host;
 
-/// <summary>What .NET has no call for: the source address of a datagram, the end of a TCP packet, and the owner and type of a file.</summary>
+/// <summary>What .NET has no call for: the source address of a datagram, the end of a TCP packet, the ICMP error of a socket, and the owner and type of a file.</summary>
 internal static unsafe partial class Linux
 {
     /// <summary>The control message IP_PKTINFO or IPV6_PKTINFO with a source address.</summary>
@@ -57,6 +57,29 @@ internal static unsafe partial class Linux
         }
     }
 
+    /// <summary>Removes the oldest ICMP error from a socket's error queue; null if the queue has none.</summary>
+    public static (byte Type, byte Code)? DequeueIcmpError(Socket socket)
+    {
+        const int ErrorQueue = 0x2000;
+        const int DontWait = 0x40;
+        const int ControlWords = 32;
+
+        var control = stackalloc nuint[ControlWords];
+        var header = new MessageHeader(0, 0, 0, 0, (nint)control, ControlWords * sizeof(nuint), 0);
+
+        if (
+            ReceiveMessage(socket.SafeHandle, &header, ErrorQueue | DontWait) < 0
+            || header.ControlLength == 0
+        )
+        {
+            return null;
+        }
+
+        // struct sock_extended_err follows the length, level and type of the control message. Its origins 2 and 3 are ICMP and ICMPv6.
+        var error = (byte*)(control + 1) + (2 * sizeof(int));
+        return error[4] is 2 or 3 ? (error[5], error[6]) : null;
+    }
+
     /// <summary>Gives a new file the owner and the group of another. False if that is not permitted, or the other has hard links.</summary>
     public static bool TryCopyOwner(string from, SafeFileHandle to) =>
         StatusOf(from) is { Links: <= 1 } status && ChangeOwner(to, status.Owner, status.Group) == 0;
@@ -90,6 +113,9 @@ internal static unsafe partial class Linux
 
     [LibraryImport("libc", EntryPoint = "sendmsg")]
     private static partial nint SendMessage(SafeSocketHandle socket, MessageHeader* header, int flags);
+
+    [LibraryImport("libc", EntryPoint = "recvmsg")]
+    private static partial nint ReceiveMessage(SafeSocketHandle socket, MessageHeader* header, int flags);
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Status(int folder, string path, int flags, uint mask, uint* status);

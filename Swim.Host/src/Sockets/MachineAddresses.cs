@@ -24,7 +24,7 @@ internal static class MachineAddresses
         );
 
     /// <summary>Marks the addresses that the routes use.</summary>
-    /// <param name="listed">The addresses of the interfaces.</param>
+    /// <param name="listed">The addresses of the interfaces, with the oldest of each interface first.</param>
     /// <param name="seeds">The addresses of the seeds.</param>
     /// <param name="sourceOf">Gives the address from which the system sends to a destination; null without a route.</param>
     public static IReadOnlyList<OwnAddress> List(
@@ -58,10 +58,17 @@ internal static class MachineAddresses
                 ),
             ];
 
-        IPAddress? SourceOf(IPAddress to) =>
-            listed.FirstOrDefault(own => own.Address.Equals(to)) is { Address: not null } local
-                ? OwnAddress.PrimaryFor(listed, local)
-                : sourceOf(to);
+        IPAddress? SourceOf(IPAddress to)
+        {
+            var source = listed.Any(own => own.Address.Equals(to)) ? to : sourceOf(to);
+
+            // A machine that accepts an address without having it on a network card shares that address with others, as behind a load balancer.
+            var isShared =
+                to.Equals(source)
+                && !IPAddress.IsLoopback(to)
+                && !listed.Any(own => own.Address.Equals(to) && !own.IsOnLoopback);
+            return source is null || isShared ? null : OwnAddress.PrimaryFor(listed, source);
+        }
     }
 
     /// <summary>Where a node listens, and what it advertises at first. A port of 0 stands for that of its socket.</summary>
@@ -167,14 +174,24 @@ internal static class MachineAddresses
         // Some kinds of interfaces do not say whether they are up.
         return from network in Interfaces()
             let isUp = network.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
-            from unicast in network.GetIPProperties().UnicastAddresses
+            from unicast in OldestFirst(network.GetIPProperties().UnicastAddresses)
             select new OwnAddress(
                 unicast.Address,
                 network.Name,
                 IsDown: !isUp,
                 Life: lives.Of(unicast),
-                PrefixLength: unicast.PrefixLength
+                PrefixLength: unicast.PrefixLength,
+                IsOnLoopback: network.NetworkInterfaceType == NetworkInterfaceType.Loopback
             );
+    }
+
+    // Linux lists the IPv4 addresses of an interface from the oldest on, and its IPv6 addresses from the newest on.
+    private static IEnumerable<UnicastIPAddressInformation> OldestFirst(
+        UnicastIPAddressInformationCollection all
+    )
+    {
+        var isIPv4 = all.ToLookup(one => one.Address.AddressFamily == AddressFamily.InterNetwork);
+        return OperatingSystem.IsLinux() ? isIPv4[true].Concat(isIPv4[false].Reverse()) : all;
     }
 
     // The file is missing without IPv6, and a sandbox may hide it.

@@ -26,7 +26,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private readonly SwimNodeOptions _options;
     private readonly long _startedAt;
     private readonly Alarm _alarm;
-    private readonly List<ClosedPorts> _portChecks = [];
+    private readonly List<UdpPortCheck> _portChecks = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly Channel<Action> _requests = Channel.CreateBounded<Action>(RequestBatch);
     private readonly ConcurrentQueue<Action> _posted = [];
@@ -68,8 +68,13 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     private Moment Now => new(Ticks, _options.TimeProvider.GetUtcNow());
 
     /// <param name="member">The member.</param>
+    /// <param name="countHints">Counts the member's hints for their gauge.</param>
     /// <param name="failed">Is called on the loop when an exception ends it, with the name of the part that has thrown.</param>
-    public void Start(HostedMember member, Action<string, Exception> failed)
+    public void Start(
+        HostedMember member,
+        Func<(string Kind, int Count)[]> countHints,
+        Action<string, Exception> failed
+    )
     {
         ThreadStarter.Shared.Prepare();
         LateAssemblies.Load();
@@ -78,6 +83,8 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
             () => member.Snapshot,
             () => Packets.QueueLength,
             () => Streams?.OpenConnections ?? 0,
+            countHints,
+            () => member.Life.Now.IsAdmitted,
             SwimSnapshotExtensions.IsRemoved
         );
 
@@ -85,6 +92,7 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         {
             Streams.Arrived = Wake;
             Streams.DialFailed = failure => Post(() => member.Paths.NoteFailure(failure));
+            Streams.WatchEnded = connection => Post(() => member.Paths.Watch.OnEnded(connection));
             Streams.Screen = new ConnectionScreen(member.Networks, sender =>
                 Post(() => member.Notice(new Finding.Outsider(sender, OutsiderRole.Sender)))
             );
@@ -180,9 +188,15 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
     public void Begin(Errand errand, Action<object?> ended)
     {
         // R20.13: the fate of another process must not wait for the thread pool.
-        if (errand is CheckPortsClosed check)
+        if (errand is CheckUdpPort check)
         {
-            CheckPorts(check, ended);
+            CheckUdp(check, ended);
+            return;
+        }
+
+        if (errand is CheckTcpPort tcp)
+        {
+            CheckTcp(tcp, end => Post(() => ended(end)));
             return;
         }
 
@@ -207,25 +221,36 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         }
     }
 
-    private void CheckPorts(CheckPortsClosed check, Action<object?> ended)
+    private void CheckUdp(CheckUdpPort check, Action<object?> ended)
     {
-        if (Packets.Network?.ArePortsClosed(check.EndPoints) is { } areClosed)
+        if (Packets.Network?.IsPortClosed(check.EndPoint) is { } isClosed)
         {
-            Post(() => ended(areClosed));
+            Post(() => ended(isClosed));
             return;
         }
 
-        ClosedPorts ports = null!;
-        ports = ClosedPorts.Check(check, Sockets, result => Post(() => End(result)));
+        UdpPortCheck running = null!;
+        running = UdpPortCheck.Check(check, Sockets, result => Post(() => End(result)));
 
         // The newest check asks first, because an older one for the same port is out of date.
-        _portChecks.Insert(0, ports);
+        _portChecks.Insert(0, running);
 
         void End(object result)
         {
-            _portChecks.Remove(ports);
+            _portChecks.Remove(running);
             ended(result);
         }
+    }
+
+    private void CheckTcp(CheckTcpPort check, Action<DialEnd> ended)
+    {
+        if (Packets.Network?.EndOfDial(check.EndPoint) is { } end)
+        {
+            ended(end);
+            return;
+        }
+
+        TcpPortCheck.Check(check, Streams!.SourceFor(check.EndPoint), Sockets, ended);
     }
 
     private Task StartThread(string name, string part, Action work)

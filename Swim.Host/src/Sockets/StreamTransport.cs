@@ -37,6 +37,9 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
     /// <summary>Called when a connection could not be opened, before its frames are reported.</summary>
     public Action<DialFailure>? DialFailed { get; set; }
 
+    /// <summary>Called when the connection of a watch has ended (R14.13).</summary>
+    public Action<StreamConnection>? WatchEnded { get; set; }
+
     /// <summary>Decides which addresses may connect; null admits all.</summary>
     public ConnectionScreen? Screen { get; set; }
 
@@ -133,7 +136,7 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
                 telemetry.StreamRefused(StreamRefusal.SendQueueFull);
             }
 
-            if (use is { IsForTrial: false, Purpose: not StreamPurpose.Copy })
+            if (use is { DedicatedTo: null, Purpose: not StreamPurpose.Copy })
             {
                 Fail(destination);
             }
@@ -187,6 +190,9 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         {
             // A socket is closed only when the wait for it has ended.
             Wake();
+
+            // R14.13: the leave that waits for a watcher must precede the end of its connection.
+            _links.FindAll(link => link.Connection.IsKept).ForEach(link => link.Write(Now));
             _links.ForEach(link => link.Connection.Close());
             _isDisposed = true;
             _sockets.Listener.Dispose();
@@ -260,7 +266,7 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         }
 
         return !isAccepting || writing.Count > 0 ? ShortCheckPeriod
-            : _links.Count > 0 ? CheckPeriod
+            : _links.Exists(link => link.Connection.HasDeadline) ? CheckPeriod
             : Timeout.InfiniteTimeSpan;
     }
 
@@ -329,7 +335,9 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
     {
         var remote = member.EndPoint;
         var outgoing = _links.FindAll(link => link is { IsIncoming: false, Connection.IsClosed: false });
-        var open = use.IsForTrial ? null : outgoing.Find(link => link.Serves(remote, use.IsNarrow));
+        var open = use.DedicatedTo is not null
+            ? null
+            : outgoing.Find(link => link.Serves(remote, use.IsNarrow));
 
         // In a large cluster without datagrams, gossip would otherwise take the connections that probes need.
         var most = use.Purpose == StreamPurpose.Copy ? settings.MaxOutgoing / 2 : settings.MaxOutgoing;
@@ -340,13 +348,13 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         }
         else if (Network?.Reaches(remote) == false)
         {
-            DialFailed?.Invoke(new(member, use.Purpose, IsRefusal: false, "a test has cut the network"));
+            DialFailed?.Invoke(new(member, use.Purpose, DialEnd.Failed, "a test has cut the network"));
         }
         else if (open is null && !_isDisposed)
         {
             var connection = new StreamConnection(settings, isIncoming: false, Now)
             {
-                IsForTrial = use.IsForTrial,
+                DedicatedTo = use.DedicatedTo,
                 IsNarrow = use.IsNarrow,
             };
             open = new(connection, remote, telemetry, Network) { ConnectBy = Now + settings.ConnectTimeout };
@@ -373,9 +381,13 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         link.Socket?.Dispose();
         _links.Remove(link);
 
-        if (!link.Connection.IsForTrial)
+        if (link.Connection.DedicatedTo is null)
         {
             unsent.ToList().ForEach(Fail);
+        }
+        else if (link.Connection.DedicatedTo == StreamPurpose.Watch)
+        {
+            WatchEnded?.Invoke(link.Connection);
         }
     }
 

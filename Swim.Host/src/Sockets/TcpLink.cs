@@ -38,7 +38,7 @@ internal sealed class TcpLink(
 
     /// <summary>Whether this outgoing link takes the frames for that address.</summary>
     public bool Serves(IPEndPoint address, bool isNarrow) =>
-        remote.Equals(address) && !connection.IsForTrial && connection.IsNarrow == isNarrow;
+        remote.Equals(address) && connection.DedicatedTo is null && connection.IsNarrow == isNarrow;
 
     /// <summary>Notes what a frame is for, in case the link cannot be connected.</summary>
     public void Expect(NodeIdentity member, StreamPurpose purpose) =>
@@ -55,18 +55,21 @@ internal sealed class TcpLink(
                 is SocketError.Success
                     or SocketError.ConnectionReset
                     or SocketError.TooManyOpenSockets
-            || connection.IsForTrial
+            || connection.DedicatedTo is not null
             || _expected is not var (member, purpose)
         )
         {
             return null;
         }
 
-        var reason =
-            _connectError == SocketError.TimedOut
-                ? $"no answer within {timeout.TotalSeconds} s"
-                : new SocketException((int)_connectError).Message;
-        return new(member, purpose, _connectError == SocketError.ConnectionRefused, reason);
+        var end = ConnectResult.EndOf(_connectError);
+        var reason = end switch
+        {
+            DialEnd.Ignored => $"no answer within {timeout.TotalSeconds} s",
+            DialEnd.Rejected => "rejected by a firewall",
+            _ => new SocketException((int)_connectError).Message,
+        };
+        return new(member, purpose, end, reason);
     }
 
     /// <summary>Begins to connect, from the address at which this member listens, or looks whether that has ended.</summary>
@@ -91,6 +94,7 @@ internal sealed class TcpLink(
                     NarrowSockets.Narrow(Socket);
                 }
 
+                ConnectResult.Prepare(Socket);
                 network?.Dial(Socket, remote);
                 Socket.Connect(remote);
             }

@@ -30,10 +30,16 @@ internal sealed class TestNetwork(
 
     public bool Reaches(IPEndPoint other) => !_isCutOff && isSeparatedFrom?.Invoke(other) != true;
 
-    /// <summary>What a check of these ports would show; null if only the system can tell.</summary>
-    public bool? ArePortsClosed(IReadOnlyList<IPEndPoint> ports) =>
-        !ports.All(Reaches) ? false
-        : ports.All(traffic.HasEnded) ? true
+    /// <summary>What a check of this UDP port would show; null if only the system can tell.</summary>
+    public bool? IsPortClosed(IPEndPoint port) =>
+        !Reaches(port) ? false
+        : traffic.HasEnded(port) ? true
+        : null;
+
+    /// <summary>What a check of this TCP port would show; null if only the system can tell.</summary>
+    public DialEnd? EndOfDial(IPEndPoint port) =>
+        !Reaches(port) ? DialEnd.Failed
+        : traffic.HasEnded(port) ? DialEnd.Refused
         : null;
 
     /// <summary>Is called just before a socket connects. It throws in place of the system's refusal, because Windows takes two seconds to refuse.</summary>

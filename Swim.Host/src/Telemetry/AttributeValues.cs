@@ -28,7 +28,7 @@ internal enum StreamRefusal
     /// <summary>Other members have too many connections to this one.</summary>
     TooManyConnections,
 
-    /// <summary>One IP address has too many connections to this member.</summary>
+    /// <summary>One IP address has too many connections that have brought no member's packet.</summary>
     TooManyFromAddress,
 
     /// <summary>The length of a frame is out of bounds: the other end sends junk.</summary>

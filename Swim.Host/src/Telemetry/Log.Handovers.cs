@@ -13,6 +13,13 @@ internal static partial class Log
     public static partial void JoinIncomplete(ILogger logger, TimeSpan time, string missing);
 
     [LoggerMessage(
+        103,
+        LogLevel.Warning,
+        "This member waits for the cluster's shared state, which has stopped arriving, and is unhealthy until then. {Missing}. Let TCP and long packets pass between the members, or restart it with AloneAfter=30s to continue without that state"
+    )]
+    public static partial void JoinStalled(ILogger logger, string? missing);
+
+    [LoggerMessage(
         65,
         LogLevel.Warning,
         "This member has left, and no other member has confirmed its data ({Missing}). Whatever no other member has is lost. Check the network and the seeds, or raise LeaveTimeout and the host's ShutdownTimeout"

@@ -32,6 +32,20 @@ internal static partial class Log
     [LoggerMessage(4, LogLevel.Information, "Member {Identity} drains for {Time} before it leaves")]
     public static partial void Draining(ILogger logger, NodeIdentity identity, TimeSpan time);
 
+    [LoggerMessage(
+        106,
+        LogLevel.Warning,
+        "A condition of the drain was not met in time, so the member leaves and unfinished work is cut off. Raise HostOptions.ShutdownTimeout and the grace period of the process, or shorten DrainTime"
+    )]
+    public static partial void DrainConditionLate(ILogger logger);
+
+    [LoggerMessage(
+        107,
+        LogLevel.Error,
+        "A condition of the drain has thrown an exception, so the member no longer waits for that condition"
+    )]
+    public static partial void DrainConditionFailed(ILogger logger, Exception exception);
+
     [LoggerMessage(5, LogLevel.Information, "{Text}")]
     public static partial void BeginsCluster(ILogger logger, string text);
 
@@ -310,9 +324,12 @@ internal static partial class Log
     [LoggerMessage(
         85,
         LogLevel.Information,
-        "No process listens at any seed, so this member acts as the first instance. It keeps asking its seeds, and warns if none has answered after SeedWarningDelay"
+        "This member begins a new cluster, because it has met most of the seeds that may be running. Members: {Count}"
     )]
-    public static partial void NoSeedRuns(ILogger logger);
+    public static partial void Founded(ILogger logger, int count);
+
+    [LoggerMessage(102, LogLevel.Warning, "{Text}")]
+    public static partial void NotAdmitted(ILogger logger, string text);
 
     [LoggerMessage(
         86,

@@ -88,8 +88,10 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
         Func<SwimSnapshot<NodeIdentity>> snapshot,
         Func<int> queued,
         Func<int> streams,
+        Func<(string Kind, int Count)[]> hints,
+        Func<bool> isAdmitted,
         Func<SwimSnapshot<NodeIdentity>, NodeIdentity, bool>? isRemoved = null
-    ) => _meter.Add(_gauges = new NodeGauges(_node, snapshot, queued, streams, isRemoved));
+    ) => _meter.Add(_gauges = new NodeGauges(_node, snapshot, queued, streams, isRemoved, hints, isAdmitted));
 
     public void Dispose() => _meter.Remove(_gauges);
 

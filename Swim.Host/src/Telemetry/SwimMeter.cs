@@ -10,12 +10,16 @@ namespace Swim.Host;
 /// <param name="Queued">Returns the number of packets that wait for the loop.</param>
 /// <param name="Streams">Returns the number of open TCP connections.</param>
 /// <param name="IsRemoved">Returns whether an operator has removed a member; null if none can be.</param>
+/// <param name="Hints">Returns the number of current hints of each kind.</param>
+/// <param name="IsAdmitted">Returns whether the member may act.</param>
 internal sealed record NodeGauges(
     KeyValuePair<string, object?>[] Tags,
     Func<SwimSnapshot<NodeIdentity>> Snapshot,
     Func<int> Queued,
     Func<int> Streams,
-    Func<SwimSnapshot<NodeIdentity>, NodeIdentity, bool>? IsRemoved
+    Func<SwimSnapshot<NodeIdentity>, NodeIdentity, bool>? IsRemoved,
+    Func<(string Kind, int Count)[]> Hints,
+    Func<bool> IsAdmitted
 );
 
 /// <summary>
@@ -153,6 +157,18 @@ internal sealed class SwimMeter
             Each("swim.backlog.kind", CountBacklogs),
             "{item}",
             "Updates and custom broadcasts that wait to be disseminated."
+        );
+        meter.CreateObservableGauge(
+            "swim.hints",
+            Each("swim.hint.kind", node => node.Hints()),
+            "{hint}",
+            "Current problems that an operator must fix, by kind."
+        );
+        meter.CreateObservableGauge(
+            "swim.admitted",
+            Each(node => node.IsAdmitted() ? 1 : 0),
+            "1",
+            "1 if the member is admitted to a cluster, and 0 while it waits."
         );
         meter.CreateObservableGauge(
             "swim.local_health",

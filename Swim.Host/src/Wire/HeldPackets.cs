@@ -9,12 +9,13 @@ internal readonly record struct HeldPacket(
 );
 
 /// <summary>
-/// The packets that wait for a proof, at most 256 and at most 1 MiB in all. The earliest are evicted. What no sender proves for
+/// The packets that wait for a proof, at most 4,096 and at most 1 MiB in all. The earliest are evicted. What no sender proves for
 /// some seconds is a copy of an old packet, most likely.
 /// </summary>
 internal sealed class HeldPackets(TimeProvider clock)
 {
-    private const int MaxCount = 256;
+    // As many as the queue of received packets holds by default, because all answers to a query may be queued before the first proof.
+    private const int MaxCount = 4096;
     private const int MaxBytes = 1 << 20;
 
     private readonly List<HeldPacket> _packets = [];

@@ -32,11 +32,16 @@ internal sealed record MemberOffer(
     // This word is no capability, because the application alone may use all the capabilities that an offer can have.
     private const string StrictWord = "strict";
 
+    private const string OriginWord = "origin";
+
     public static MemberOffer None { get; } =
         new(FrozenSet<string>.Empty, FrozenDictionary<string, uint>.Empty, FrozenSet<string>.Empty);
 
     /// <summary>R25.5: whether the member has <see cref="SwimNodeOptions.StrictGuarantees"/>.</summary>
     public bool IsStrict { get; init; }
+
+    /// <summary>R22.18: a text without blanks and equals signs that names the member's application and the classes of its work; null if there is none.</summary>
+    public string? Origin { get; init; }
 
     public bool SpeaksChannels => Capabilities.Contains(Channels);
 
@@ -88,6 +93,7 @@ internal sealed record MemberOffer(
             DatagramsWord,
             ReplaceableWord,
             .. IsStrict ? [StrictWord] : Array.Empty<string>(),
+            .. Origin is null ? Array.Empty<string>() : [$"{OriginWord}={Origin}"],
         ];
         return string.Join(' ', words.Order(StringComparer.Ordinal).Prepend(Version));
     }
@@ -103,6 +109,7 @@ internal sealed record MemberOffer(
         var capabilities = new HashSet<string>(StringComparer.Ordinal);
         var publications = new HashSet<string>(StringComparer.Ordinal);
         var subscriptions = new Dictionary<string, uint>(StringComparer.Ordinal);
+        string? origin = null;
 
         foreach (var word in words)
         {
@@ -110,6 +117,9 @@ internal sealed record MemberOffer(
             {
                 case ["can", var name]:
                     capabilities.Add(Uri.UnescapeDataString(name));
+                    break;
+                case [OriginWord, var text]:
+                    origin = text;
                     break;
                 case ["pub", var name]:
                     publications.Add(Uri.UnescapeDataString(name));
@@ -133,6 +143,7 @@ internal sealed record MemberOffer(
             : new MemberOffer(capabilities.AsReadOnly(), subscriptions, publications)
             {
                 IsStrict = words.Contains(StrictWord),
+                Origin = origin,
             };
     }
 

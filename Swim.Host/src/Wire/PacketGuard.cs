@@ -161,7 +161,7 @@ internal sealed partial class PacketGuard(
         }
 
         var number = Envelope.Number(envelope);
-        var window = _known.Find(number.Session);
+        var window = WindowOf(number, envelope[Envelope.TagSize]);
         var own =
             _datagrams.Is(number) ? _datagrams
             : _streams.Is(number) ? _streams
@@ -206,6 +206,13 @@ internal sealed partial class PacketGuard(
                 return error;
         }
     }
+
+    /// <summary>Returns the window of a session; null if the session is unknown, or if this packet must wait for a proof like one of an unknown session.</summary>
+    private ReplayWindow? WindowOf(PacketNumber number, byte kind) =>
+        _known.Find(number.Session) is { } window
+        && !(kind == Envelope.PacketKind && window.IsUnproved(number.Number))
+            ? window
+            : null;
 
     /// <summary>Accepts a packet of a session that is known. That of another one waits, and its sender is asked for a proof.</summary>
     private SwimError Accept(

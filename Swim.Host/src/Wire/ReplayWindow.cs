@@ -15,9 +15,16 @@ internal sealed class ReplayWindow(uint oldest)
     private ulong _next = oldest;
 
     private uint _oldest = oldest;
+    private bool _wasLowered;
 
     /// <summary>Accepts lower numbers too. None of them was accepted before.</summary>
-    public void Lower(uint lowest) => _oldest = Math.Min(_oldest, lowest);
+    public void Lower(uint lowest) => (_oldest, _wasLowered) = (Math.Min(_oldest, lowest), true);
+
+    /// <summary>
+    /// Whether a number precedes the sender's own Hello, and the sender has yet to say which numbers are recent. That Hello may have overtaken the packet,
+    /// for example over another connection.
+    /// </summary>
+    public bool IsUnproved(uint number) => !_wasLowered && number < _oldest;
 
     /// <summary>Whether the number can be accepted: it is new, and recent enough to know that.</summary>
     public bool IsNew(uint number) =>

@@ -30,8 +30,17 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
 
     public bool IsIncoming => isIncoming;
 
-    /// <summary>Whether it serves one trial of long packets, and no other frames (R16.11).</summary>
-    public bool IsForTrial { get; init; }
+    /// <summary>The trial (R16.11) or the watch (R14.13) that it serves alone; null if it takes all frames for its address.</summary>
+    public StreamPurpose? DedicatedTo { get; init; }
+
+    /// <summary>Whether it stays open however long it is idle, because it belongs to a watch.</summary>
+    public bool IsKept { get; set; }
+
+    /// <summary>Whether the member has accepted a packet from it.</summary>
+    public bool IsFromMember { get; set; }
+
+    /// <summary>Whether a limit of time applies to it now.</summary>
+    public bool HasDeadline => !IsKept || IsBusy;
 
     /// <summary>Whether its bytes are written in short packets (R16.11).</summary>
     public bool IsNarrow { get; set; }
@@ -56,6 +65,8 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
     /// <summary>Where the next bytes that arrive belong.</summary>
     public Span<byte> Room =>
         (_frame is null ? _prefix : _frame.AsSpan(0, Math.Min(_frame.Length, Length)))[_filled..];
+
+    private bool IsBusy => _readingSince is not null || _writingSince is not null || _untaken > 0;
 
     private int Length => BinaryPrimitives.ReadInt32BigEndian(_prefix);
 
@@ -139,7 +150,6 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
     /// <summary>Closes it if a limit of time is exceeded.</summary>
     public void CheckDeadlines(TimeSpan now)
     {
-        var isBusy = _readingSince is not null || _writingSince is not null || _untaken > 0;
         var idleTimeout = isIncoming ? settings.IncomingIdleTimeout : settings.OutgoingIdleTimeout;
 
         if (now - _readingSince >= settings.FrameTimeout)
@@ -150,7 +160,7 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
         {
             Close(StreamRefusal.SlowReader);
         }
-        else if (!isBusy && now - _idleSince >= idleTimeout)
+        else if (!IsBusy && !IsKept && now - _idleSince >= idleTimeout)
         {
             Close(isIncoming && !_hasReceived ? StreamRefusal.Silent : null);
         }

@@ -23,19 +23,41 @@ internal enum StreamPurpose
 
     /// <summary>A short Ping of a trial, to which the same applies. Its connection is narrow.</summary>
     Control,
+
+    /// <summary>The Ping that opens a watch (R14.13). It gets a connection of its own, whose end is reported.</summary>
+    Watch,
+}
+
+/// <summary>How an attempt to open a TCP connection has ended.</summary>
+internal enum DialEnd
+{
+    /// <summary>An error that says nothing about the port, such as an unreachable machine.</summary>
+    Failed,
+
+    /// <summary>No answer has come in time.</summary>
+    Ignored,
+
+    /// <summary>A reset has come, as from a machine on which nothing listens at the port.</summary>
+    Refused,
+
+    /// <summary>A firewall has answered with an ICMP error, or has forbidden the attempt on this machine.</summary>
+    Rejected,
+    Connected,
 }
 
 /// <summary>A stream that could not be connected.</summary>
 /// <param name="Member">The member that its frames were for.</param>
 /// <param name="Purpose">What they were for.</param>
-/// <param name="IsRefusal">Whether the member's machine has refused it.</param>
+/// <param name="End">How the attempt has ended.</param>
 /// <param name="Reason">The error, for the log.</param>
-internal sealed record DialFailure(NodeIdentity Member, StreamPurpose Purpose, bool IsRefusal, string Reason);
+internal sealed record DialFailure(NodeIdentity Member, StreamPurpose Purpose, DialEnd End, string Reason);
 
 /// <summary>Chooses among the connections that a member opens.</summary>
 /// <param name="Purpose">What the frame is for.</param>
 /// <param name="IsNarrow">Whether the connection must keep its packets short (R16.11).</param>
 internal readonly record struct StreamUse(StreamPurpose Purpose, bool IsNarrow = false)
 {
-    public bool IsForTrial => Purpose is StreamPurpose.Trial or StreamPurpose.Control;
+    /// <summary>The purpose, if the frame gets a connection that carries no other frames.</summary>
+    public StreamPurpose? DedicatedTo =>
+        Purpose is StreamPurpose.Trial or StreamPurpose.Control or StreamPurpose.Watch ? Purpose : null;
 }

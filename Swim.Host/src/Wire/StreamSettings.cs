@@ -11,7 +11,7 @@ internal sealed record StreamSettings
     /// <summary>The connections that other members may open to this one, in all.</summary>
     public int MaxIncoming { get; init; } = 256;
 
-    /// <summary>The connections that may come from one IP address.</summary>
+    /// <summary>The connections that may come from one IP address, and have not brought a member's packet yet.</summary>
     public int MaxIncomingPerAddress { get; init; } = 16;
 
     /// <summary>The connections that this member opens to others, in all.</summary>

@@ -4,12 +4,12 @@ import { drawAlarms } from "./alarms.js";
 import { ClusterPage } from "./cluster.js";
 import { FeaturePage } from "./feature.js";
 import { FeatureList } from "./features.js";
+import { keepFocus } from "./focus.js";
 import { Link } from "./link.js";
 import { MemberPage } from "./member.js";
 import { Members } from "./members.js";
 import { Probes, Rates } from "./plots.js";
 import { follow, linkTo } from "./route.js";
-import { control } from "./server.js";
 import { Timeline, sentence } from "./timeline.js";
 import { Trouble, causesOf, symptomKinds } from "./trouble.js";
 import { find, printable, timeOfDay, write, zoneAt } from "./words.js";
@@ -23,14 +23,13 @@ const timeline = new Timeline(nameOf);
 const probes = new Probes();
 const rates = new Rates();
 const memberPage = new MemberPage(members, timeline, probes, request);
-const clusterPage = new ClusterPage();
+const clusterPage = new ClusterPage(members);
 const features = new FeatureList(request);
 const featurePage = new FeaturePage(request);
 
 let status = null;
 let counters = [];
 let lostAt = null;
-let problem = "";
 let isDue = false;
 
 // How far the server's clock is ahead of ours, so that ages are right on a phone with a wrong clock.
@@ -112,7 +111,7 @@ function drawLink() {
   const lost = lostAt
     ? `Not connected since ${timeOfDay(lostAt)}: what is shown is from before. Connecting again by itself.`
     : "";
-  write(notice, problem + left + lost);
+  write(notice, left + lost);
   notice.hidden = notice.textContent === "";
 }
 
@@ -125,37 +124,11 @@ function drawStatus() {
   const bound = status.boundTo === status.endpoint ? "" : `, listening on ${status.boundTo}`;
   write(find("about"), address + bound);
   write(find("zone"), `Times in ${zoneAt(serverNow())}`);
-  find("leave").disabled = lostAt !== null;
-}
-
-function prepareLeaving() {
-  const dialog = find("leave-dialog");
-  find("leave").addEventListener("click", () => {
-    write(find("leave-who"), nameOf(status.endpoint));
-    dialog.showModal();
-  });
-  find("leave-no").addEventListener("click", () => dialog.close());
-  find("leave-yes").addEventListener("click", async () => {
-    dialog.close();
-    await leave();
-  });
-}
-
-async function leave() {
-  try {
-    const response = await control("leave");
-    if (!response.ok) throw new Error((await response.json()).error);
-    status.hasLeft = true;
-    problem = "";
-  } catch (error) {
-    problem = `It could not leave: ${error.message}. `;
-  }
-
-  request();
+  for (const id of ["leave", "remove"]) find(id).disabled = lostAt !== null;
 }
 
 const link = new Link(take, lose);
-prepareLeaving();
+keepFocus();
 follow(({ name, endpoint, page = null, text = "" }) => {
   featurePage.open(page, text);
   memberPage.open(name === "member" ? endpoint : null);

@@ -166,5 +166,8 @@ export function drawValue(value, place) {
 /** @param {unknown} value */
 function plainText(value) {
   const parts = [value].flat().map((part) => (typeof part === "object" ? JSON.stringify(part) : part));
-  return make("span", "", parts.join(", "));
+  const text = parts.join(", ");
+
+  // Short words stay whole. A long word may break anywhere, or it would widen its column.
+  return make("span", /\S{17}/.test(text) ? "" : "words", text);
 }

@@ -2,7 +2,7 @@
 
 import { Polling, get } from "./polling.js";
 import { linkTo } from "./route.js";
-import { count, countOf, fill, find, make, makeStatus, timeOfDay, write } from "./words.js";
+import { count, countOf, fill, find, make, makeStatus, noFaultyLink, timeOfDay, wordOf, write } from "./words.js";
 
 // More would not fit on any screen; those with the most faults come first.
 const matrixSize = 24;
@@ -16,8 +16,13 @@ const linkWords = {
 export class ClusterPage {
   #polling = new Polling();
 
+  /** `members` knows which members were removed. */
+  constructor(members) {
+    this.members = members;
+  }
+
   open() {
-    write(find("cluster-summary"), "Asking the members…");
+    this.#clear("Asking the members…");
     this.#polling.start((isCurrent) => this.#ask(isCurrent));
   }
 
@@ -30,20 +35,33 @@ export class ClusterPage {
       const answer = await get("beliefs");
       if (isCurrent()) this.#draw(answer);
     } catch (error) {
-      if (isCurrent()) write(find("cluster-summary"), `The members cannot be asked: ${error.message}.`);
+      if (isCurrent()) this.#clear(`The members cannot be asked: ${error.message}.`);
     }
+  }
+
+  /** Replaces the earlier answers with the reason why there are none. */
+  #clear(reason) {
+    write(find("cluster-summary"), reason);
+    write(find("cluster-time"), "");
+    fill(find("observers"), [], make);
+    find("differences-card").hidden = true;
+    find("links-card").hidden = true;
   }
 
   #draw({ time, active, observers, differing, members, links }) {
     write(find("cluster-summary"), summaryOf(active, observers, differing));
     write(find("cluster-time"), `at ${timeOfDay(time)}`);
-    fill(find("observers"), observers, observerRow);
+    const answered = observers.filter((each) => each.hasAnswered).length;
+    fill(find("observers"), observers.map((each) => ({ ...each, isAlone: answered === 1 })), observerRow);
 
     find("differences-card").hidden = differing === 0;
     fill(find("differences-heads"), ["Member", ...observers.map(({ endpoint, name }) => ({ endpoint, name }))], head);
-    fill(find("differences"), members, differenceRow);
+    const rows = members.map((each) => ({ ...each, isRemoved: this.members.at(each.endpoint)?.isRemoved }));
+    fill(find("differences"), rows, differenceRow);
     write(find("differences-more"), differing > members.length ? `The first ${count(members.length)} of ${count(differing)}.` : "");
 
+    find("links-card").hidden = false;
+    write(find("links-none"), noFaultyLink(answered));
     find("links-none").hidden = links.length > 0;
     find("links-table").hidden = links.length === 0;
     find("links-legend").hidden = links.length === 0;
@@ -56,7 +74,9 @@ function summaryOf(active, observers, differing) {
   const silent = observers.filter((each) => !each.hasAnswered).length;
   if (observers.length === 1) return `${asked}. No other can be asked.`;
   if (observers.length - silent === 1) return `${asked}. Only this one answered.`;
-  const verdict = differing ? `disagree on ${countOf(differing, "member")}` : "agree on all members";
+  const areComplete = observers.every((each) => each.isComplete || !each.hasAnswered);
+  const agreement = areComplete ? "agree on all members" : "agree on the members for which their answers had room";
+  const verdict = differing ? `disagree on ${countOf(differing, "member")}` : agreement;
   return silent ? `${asked}; ${count(silent)} did not answer. The others ${verdict}.` : `${asked}. They ${verdict}.`;
 }
 
@@ -93,21 +113,23 @@ function observerRow(observer) {
         ? "misses answers"
         : observer.differing
           ? `differs on ${countOf(observer.differing, "member")}`
-          : "agrees";
+          : observer.isAlone
+            ? "not compared"
+            : "agrees";
   const figures = ["alive", "suspect", "down", "left"].map((status) =>
     make("td", "number", observer.hasAnswered ? count(observer[status]) : "–"),
   );
   const row = rowOf(observer, [make("td", "verdict", state), ...figures]);
   row.dataset.endpoint = observer.endpoint;
   if (observer.isSelf) row.firstElementChild.append(make("span", "badge", "this member"));
-  row.dataset.isOdd = state !== "agrees";
+  row.dataset.isOdd = state !== "agrees" && state !== "not compared";
   return row;
 }
 
-function differenceRow({ endpoint, name, beliefs }) {
+function differenceRow({ endpoint, name, beliefs, isRemoved }) {
   const cells = beliefs.map((status) => {
     const cell = make("td");
-    if (status) cell.append(makeStatus(status));
+    if (status) cell.append(makeStatus(status, wordOf(status, { isRemoved })));
     else cell.textContent = "–";
     return cell;
   });

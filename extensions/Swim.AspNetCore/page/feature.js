@@ -2,10 +2,11 @@
 
 import { distance, memberLinks, styleOf } from "./cells.js";
 import { Polling } from "./polling.js";
+import { Results, drawResult, isAt } from "./results.js";
 import { linkToPage } from "./route.js";
-import { control, send } from "./server.js";
-import { drawTable, keyOfAction } from "./tables.js";
-import { countOf, fill, find, make, printable, write } from "./words.js";
+import { act, control, jsonOf, reasonOf, send } from "./server.js";
+import { drawTable } from "./tables.js";
+import { countOf, fill, find, make, oneLine, printable, write } from "./words.js";
 
 /**
  * @typedef {import("./cells.js").Member} Member
@@ -27,16 +28,6 @@ const typingPause = 250;
 /** @param {string} id */
 const part = (id) => /** @type {HTMLInputElement} */ (find(`feature-${id}`));
 
-/** @param {Response} response */
-async function jsonOf(response) {
-  const answer = await response.json().catch(() => ({}));
-  if (!response.ok) throw new Error(answer.error ?? `the server answered ${response.status}`);
-  return answer;
-}
-
-/** @param {unknown} error */
-const reasonOf = (error) => (error instanceof Error ? error.message : String(error));
-
 export class FeaturePage {
   /** @type {string | null} */
   name = null;
@@ -44,25 +35,21 @@ export class FeaturePage {
   /** @type {Content | null} */
   #content = null;
 
-  /** @type {{ tone: string, text: string, lines?: string[] } | null} */
-  #outcome = null;
-
   /** @type {Set<string>} The tables that show all their rows. */
   #unfolded = new Set();
 
-  /** @type {Set<string>} */
-  #pending = new Set();
-
+  #results = new Results();
   #polling = new Polling();
   #problem = "";
   #isRevealed = false;
   #typing = 0;
+  #now = 0;
   #changed;
 
   /** @param {() => void} changed Is called when there is something new to draw. */
   constructor(changed) {
     this.#changed = changed;
-    part("tables").addEventListener("click", (event) => this.#clicked(/** @type {HTMLElement} */ (event.target)));
+    part("page").addEventListener("click", (event) => this.#clicked(/** @type {HTMLElement} */ (event.target)));
 
     part("find").addEventListener("input", () => {
       clearTimeout(this.#typing);
@@ -71,7 +58,6 @@ export class FeaturePage {
 
     part("reveal").addEventListener("click", () => {
       this.#isRevealed = !this.#isRevealed;
-      this.#outcome = null;
       this.#polling.again();
     });
   }
@@ -81,9 +67,9 @@ export class FeaturePage {
    * @param {string} lookUp The text for its search field.
    */
   open(name, lookUp) {
+    this.#results.leave(this.name);
     this.name = name;
     this.#content = null;
-    this.#outcome = null;
     this.#problem = "";
     this.#isRevealed = false;
     this.#unfolded.clear();
@@ -98,6 +84,7 @@ export class FeaturePage {
    */
   draw(allowsControl, now) {
     if (this.name === null) return;
+    this.#now = now;
     const content = this.#content;
     const unused = content?.isUsed === false ? "No member of the cluster uses this feature." : "";
     write(part("title"), content?.title ?? this.name[0].toUpperCase() + this.name.slice(1));
@@ -112,7 +99,6 @@ export class FeaturePage {
 
     const problems = this.#problem ? [{ tone: "bad", text: this.#problem }] : [];
     fill(part("notes"), [...problems, ...(content?.troubles ?? [])], note);
-    fill(part("outcome"), this.#outcome ? [this.#outcome] : [], outcome);
     fill(part("gaps"), content?.unanswered.length || content?.notAsked ? [gapsOf(content)] : [], gaps);
     this.#drawTables(content, allowsControl);
 
@@ -126,19 +112,21 @@ export class FeaturePage {
    */
   #drawTables(content, allowsControl) {
     const tables = (content?.tables ?? []).filter((table) => table.rows.length > 0 || table.emptyText);
-    const focused = document.activeElement?.closest("#feature-tables button")?.ariaLabel;
+    const results = this.#results.of(this.name);
+
+    // An action may have removed its own row, or a search may hide the row.
+    const rowless = results.filter((result) => !tables.some((table) => table.rows.some((row) => isAt(result, table, row))));
+    fill(part("results"), content ? rowless : [], drawResult);
 
     // A table is drawn again only if it has changed itself, so that text in the others stays selected.
     fill(part("tables"), tables.map((table) => table.name), section);
 
     for (const [at, table] of tables.entries()) {
       const hasTitle = table.title !== content?.title;
-      const view = { table, hasTitle, showsAll: this.#unfolded.has(table.name), allowsControl, pending: [...this.#pending] };
+      const own = results.filter((result) => result.table === table.name);
+      const view = { table, hasTitle, showsAll: this.#unfolded.has(table.name), allowsControl, results: own };
       fill(part("tables").children[at], [view], (/** @type {typeof view} */ each) => fragmentOf(drawTable(each)));
     }
-
-    if (focused && document.activeElement === document.body)
-      [...part("tables").querySelectorAll("button")].find((button) => button.ariaLabel === focused)?.focus({ preventScroll: true });
   }
 
   #lookUp() {
@@ -158,6 +146,7 @@ export class FeaturePage {
       const content = await jsonOf(await (this.#isRevealed ? control(path) : send(path)));
       if (!isWanted()) return;
       this.#content = content;
+      this.#results.expire(name, content.tables);
       this.#problem = "";
     } catch (error) {
       if (!isWanted()) return;
@@ -171,56 +160,42 @@ export class FeaturePage {
   }
 
   /** @param {HTMLElement} target */
-  #clicked({ dataset: { more, action, argument } }) {
+  #clicked(target) {
+    const { more, action, close } = target.dataset;
     if (more) this.#unfolded.add(more);
-    if (action && argument !== undefined) this.#act(action, argument, this.name);
+    if (close) this.#results.close(Number(close));
+    if (action && target.ariaDisabled !== "true") this.#act(target);
     this.#changed();
   }
 
-  /**
-   * @param {string} action
-   * @param {string} argument
-   * @param {string | null} name
-   */
-  async #act(action, argument, name) {
-    const column = this.#content?.tables.flatMap((table) => table.columns).find(({ field }) => field === action);
-    const label = column?.title;
-    if (!column?.onlyReads && !confirm(printable(`${label}: ${argument}?`))) return;
+  /** @param {HTMLElement} button */
+  async #act(button) {
+    const page = this.name ?? "";
+    const { action = "", argument = "" } = button.dataset;
+    const table = button.closest("section")?.dataset.table ?? "";
+    const row = button.closest("tbody")?.dataset.row ?? "";
+    const column = this.#content?.tables.find(({ name }) => name === table)?.columns.find(({ field }) => field === action);
+    const { title, onlyReads = false } = column ?? {};
+    if (!onlyReads && !confirm(printable(`${title}: ${argument}?`))) return;
 
-    this.#pending.add(keyOfAction(action, argument));
-    this.#outcome = { tone: "neutral", text: `${label}: waiting for ${argument}…` };
-    const path = `pages/${name}/${encodeURIComponent(action)}?argument=${encodeURIComponent(argument)}`;
-    const result = await control(path)
-      .then(jsonOf)
-      .catch((error) => ({ succeeded: false, text: `${label}: ${reasonOf(error)}` }));
+    const end = this.#results.begin({ page, table, row, action, argument, onlyReads }, `${title}: waiting for the result…`);
+    const path = `pages/${page}/${encodeURIComponent(action)}?argument=${encodeURIComponent(argument)}`;
+    const refresh = () => page === this.name && this.#polling.again();
+    const { succeeded, text, lines } = await act(path, refresh).catch((error) => ({ succeeded: false, text: `${title}: ${reasonOf(error)}` }));
 
-    this.#pending.delete(keyOfAction(action, argument));
-    if (name !== this.name) return;
-    const success = column?.onlyReads ? "neutral" : "good";
-    this.#outcome = { tone: result.succeeded ? success : "bad", text: result.text, lines: result.lines };
+    const success = onlyReads ? "neutral" : "good";
+    end({ tone: succeeded ? success : "bad", text, lines, time: this.#now });
+    write(find("announcer"), oneLine(text));
     this.#changed();
-
-    // The button may be far below the place of its answer.
-    if (column?.onlyReads) part("outcome").scrollIntoView({ block: "nearest" });
-    this.#polling.again();
+    refresh();
   }
 }
 
 /** @param {{ tone: string, text: string }} item */
 function note({ tone, text }) {
-  const element = make("p", "banner marked", text);
+  const element = make("p", "banner marked", oneLine(text));
   element.dataset.tone = styleOf(tone);
   return element;
-}
-
-/** @param {{ tone: string, text: string, lines?: string[] }} item */
-function outcome(item) {
-  if (!item.lines?.length) return note(item);
-
-  // Each line is made printable by itself, because that would also escape the line ends.
-  const lines = make("pre", "card lines");
-  lines.textContent = item.lines.map(printable).join("\n");
-  return fragmentOf([note(item), lines]);
 }
 
 /** @param {Content} content */

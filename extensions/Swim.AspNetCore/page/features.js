@@ -3,7 +3,7 @@
 import { styleOf } from "./cells.js";
 import { Polling, get } from "./polling.js";
 import { linkToPage } from "./route.js";
-import { count, fill, find, make } from "./words.js";
+import { count, fill, find, make, oneLine } from "./words.js";
 
 /**
  * @typedef {{ tone: string, text: string }} Trouble
@@ -102,7 +102,7 @@ function banner(entry) {
   title.href = linkToPage(entry.name);
   const heading = make("h2", "marked");
   heading.append(title);
-  element.append(heading, ...entry.troubles.slice(0, troublesNamed).map(({ text }) => make("p", "", text)));
+  element.append(heading, ...entry.troubles.slice(0, troublesNamed).map(({ text }) => make("p", "", oneLine(text))));
 
   const more = entry.troubles.length - troublesNamed;
   if (more > 0) element.append(make("p", "", `The page lists ${count(more)} more.`));

@@ -1,9 +1,10 @@
 // The page of one member: what it says of itself, what happened to it, and what others believe of it.
 
 import { featuresOf, isFeature } from "./feature-tags.js";
+import { MemberActions } from "./member-actions.js";
 import { Polling, get } from "./polling.js";
 import { linkTo } from "./route.js";
-import { ago, count, countOf, figure, fill, fillTerms, find, generationOf, make, makeStatus, timeOfDay, withLocalTimes, withNames, write } from "./words.js";
+import { ago, count, countOf, figure, fill, fillTerms, find, generationOf, make, makeStatus, noFaultyLink, timeOfDay, withLocalTimes, withNames, wordOf, write } from "./words.js";
 
 const linkWords = {
   helpers: "is reached only through others by",
@@ -17,6 +18,7 @@ export class MemberPage {
   #why = null;
   #isNew = true;
   #polling = new Polling();
+  #actions;
 
   /** `members` knows the rows, `timeline` and `probes` what the member that serves the page saw. `changed` asks for a drawing. */
   constructor(members, timeline, probes, changed) {
@@ -24,21 +26,20 @@ export class MemberPage {
     this.members = members;
     this.timeline = timeline;
     this.probes = probes;
+    this.#actions = new MemberActions(changed);
   }
 
   /** Shows the member at an address; null to show none. */
   open(endpoint) {
     this.#endpoint = endpoint;
     this.#version = this.members.at(endpoint)?.changedAt;
-    this.#why = null;
     this.#polling.stop();
     if (!endpoint) return;
 
-    for (const id of ["why-steps", "member-links", "member-beliefs", "member-keys"]) fill(find(id), [], make);
+    this.#clearWhy("Asking…");
+    this.#clearBeliefs("Asking the others…");
     find("beliefs-each").open = false;
     this.#isNew = true;
-    write(find("why"), "Asking…");
-    write(find("beliefs-summary"), "Asking the others…");
     this.#polling.start((isCurrent) => Promise.all([this.#ask(isCurrent), this.#askOthers(isCurrent)]));
   }
 
@@ -48,9 +49,10 @@ export class MemberPage {
     const member = this.members.at(this.#endpoint);
     write(find("member-title"), member?.name || this.#endpoint);
     write(find("member-address"), member?.name ? this.#endpoint : "");
-    write(find("member-status"), member?.status ?? "unknown");
+    write(find("member-status"), wordOf(member?.status ?? "unknown", member));
     find("member-status").dataset.status = member?.status ?? "unknown";
     write(find("member-changed"), member ? `since ${timeOfDay(member.changedAt)}, ${ago(now - member.time)}` : "not known here, or not any more");
+    this.#actions.draw(member, status);
     this.#drawTags(member);
     this.#drawWhy(now);
     this.#drawDetails(member, member?.isSelf ? status : null);
@@ -79,10 +81,23 @@ export class MemberPage {
       this.changed();
       this.#drawKeys(keys);
     } catch (error) {
-      if (!isCurrent()) return;
-      this.#why = null;
-      write(find("why"), `This cannot be told: ${error.message}.`);
+      if (isCurrent()) this.#clearWhy(`This cannot be told: ${error.message}.`);
     }
+  }
+
+  /** Replaces all that came from the serving member with the reason why there is nothing. */
+  #clearWhy(reason) {
+    this.#why = null;
+    write(find("why"), reason);
+    for (const id of ["why-steps", "member-keys"]) fill(find(id), [], make);
+  }
+
+  /** The same for all that came from the other members. */
+  #clearBeliefs(reason) {
+    write(find("beliefs-summary"), reason);
+    find("beliefs-answers").hidden = true;
+    for (const id of ["links-sound", "member-sync"]) write(find(id), "");
+    for (const id of ["member-links", "member-beliefs"]) fill(find(id), [], make);
   }
 
   async #askOthers(isCurrent) {
@@ -91,7 +106,10 @@ export class MemberPage {
       if (!isCurrent()) return;
       const beliefs = observers
         .map((observer, at) => ({ ...observer, status: members[0].beliefs[at] }))
-        .filter((each) => each.status);
+        .filter((each) => each.status)
+        .map((each) => ({ ...each, word: wordOf(each.status, this.members.at(this.#endpoint)) }));
+      const answered = observers.filter((each) => each.hasAnswered);
+      find("beliefs-answers").hidden = false;
       write(find("beliefs-summary"), summaryOf(beliefs));
 
       // Who says what matters where they disagree; later it is up to the reader.
@@ -102,9 +120,10 @@ export class MemberPage {
       const own = links.filter((link) => link.from === this.#endpoint || link.to === this.#endpoint);
       fill(find("member-links"), own, (link) => this.#link(link));
       find("links-sound").hidden = own.length > 0;
-      write(find("member-sync"), syncOf(observers.find((each) => each.endpoint === this.#endpoint)));
+      write(find("links-sound"), noFaultyLink(answered.length));
+      write(find("member-sync"), syncOf(observers.find((each) => each.endpoint === this.#endpoint), answered.length));
     } catch (error) {
-      if (isCurrent()) write(find("beliefs-summary"), `The others cannot be asked: ${error.message}.`);
+      if (isCurrent()) this.#clearBeliefs(`The others cannot be asked: ${error.message}.`);
     }
   }
 
@@ -144,7 +163,7 @@ export class MemberPage {
     fill(find("member-keys"), [state, ...uses], (text, at) => make("p", at ? "quiet" : "", text));
   }
 
-  /** `own` is the status if it is the member that serves the page: only that one can be made to leave. */
+  /** `own` is the status if it is the member that serves the page. */
   #drawDetails(member, own) {
     const times = this.probes.of(this.#endpoint);
     const answered = times.filter((time) => time !== null).sort((a, b) => a - b);
@@ -156,29 +175,32 @@ export class MemberPage {
       ["Connection", own && (own.hasLeft ? "left" : own.connection)],
       ["Updates queued", own && count(own.updatesBacklog)],
     ]);
-    find("leave").hidden = !own?.allowsControl || own.hasLeft;
   }
 }
 
 /** Whether the member knows what the others do. */
-function syncOf(observer) {
-  if (!observer?.hasAnswered) return "It did not answer.";
-  if (!observer.differing) return "In sync: it knows what the others know.";
-  return `It believes something else than most of ${countOf(observer.differing, "member")}.`;
+function syncOf(observer, answered) {
+  if (!observer) return "It was not asked, because it is not active.";
+  if (!observer.hasAnswered) return "It did not answer.";
+  if (answered === 1) return "No other member answered, so there is nothing to compare.";
+  if (observer.differing) return `It disagrees with the others on ${countOf(observer.differing, "member")}.`;
+  if (!observer.isComplete) return "Its answer had room only for some members, and it agrees with most others on those.";
+  return `In sync with the majority of the ${count(answered)} members that answered.`;
 }
 
 function summaryOf(beliefs) {
-  const statuses = Map.groupBy(beliefs, (each) => each.status);
+  const statuses = Map.groupBy(beliefs, (each) => each.word);
   if (beliefs.length === 0) return "No other member answered.";
-  if (statuses.size === 1) return `${countOf(beliefs.length, "member")} asked, and all say the same: ${beliefs[0].status}.`;
-  return [...statuses].map(([status, each]) => `${count(each.length)} say ${status}`).join(", ") + ".";
+  if (beliefs.length === 1) return `Only ${beliefs[0].name || beliefs[0].endpoint} answered, and says: ${beliefs[0].word}.`;
+  if (statuses.size === 1) return `${count(beliefs.length)} members answered, and all say the same: ${beliefs[0].word}.`;
+  return [...statuses].map(([status, each]) => `${countOf(each.length, "says", "say")} ${status}`).join(", ") + ".";
 }
 
-function belief({ endpoint, name, status }) {
+function belief({ endpoint, name, status, word }) {
   const item = make("li");
   const link = make("a", "", name || endpoint);
   link.href = linkTo(endpoint);
-  item.append(link, makeStatus(status));
+  item.append(link, makeStatus(status, word));
   return item;
 }
 

@@ -3,7 +3,7 @@
 import { featuresOf } from "./feature-tags.js";
 import { linkTo } from "./route.js";
 import { Tags, isPlain } from "./tags.js";
-import { ago, count, fill, find, make, makeStatus, printable, write } from "./words.js";
+import { ago, count, fill, find, make, makeStatus, printable, wordOf, write } from "./words.js";
 
 const pageSize = 100;
 const tagsInRow = 3;
@@ -201,7 +201,7 @@ export class Members {
     writeCell(row.address, member.name ? member.endpoint : "");
     fill(row.said, this.#saidBeside(member), (text) => writeCell(make("span"), text));
     for (const [key, cell] of row.tags) writeCell(cell, member.tags[key] ?? "");
-    write(row.status, member.status);
+    write(row.status, wordOf(member.status, member));
     row.status.dataset.status = member.status;
     row.draining.hidden = member.tags.draining !== "true" || member.status !== "alive";
     row.mark.hidden = !this.#marks.has(member.endpoint);

@@ -1,6 +1,6 @@
 // Asks the server again and again while what it answers is being looked at.
 
-import { send } from "./server.js";
+import { jsonOf, send } from "./server.js";
 
 const period = 5_000;
 
@@ -38,9 +38,4 @@ export class Polling {
 }
 
 /** The answer of the server as JSON; an error says in words what is wrong. */
-export async function get(path) {
-  const response = await send(path);
-  const answer = await response.json().catch(() => ({}));
-  if (!response.ok) throw new Error(answer.error ?? `the server answered ${response.status}`);
-  return answer;
-}
+export const get = async (path) => jsonOf(await send(path));

@@ -28,6 +28,7 @@ function read() {
 export function follow(shown) {
   const show = (isMove) => {
     const route = read();
+    const wasInPage = document.activeElement.closest("main, aside") !== null;
 
     for (const part of document.querySelectorAll("main")) part.hidden = part.id !== `${route.name}-page`;
 
@@ -43,6 +44,9 @@ export function follow(shown) {
     if (isMove && route.name !== "overview") {
       scrollTo(0, 0);
       find(`${route.name}-title`).focus({ preventScroll: true });
+    } else if (isMove && (wasInPage || location.hash === "#members")) {
+      // The browser follows the skip link before this event comes, so the next key may have moved the focus on already.
+      if (!find("members").contains(document.activeElement)) find("members").focus({ preventScroll: true });
     }
   };
 

@@ -2,6 +2,14 @@
 
 import { askForToken, currentToken } from "./token.js";
 
+const pollPeriod = 1_000;
+
+// Behind a load balancer, most polls reach an instance that does not have the action.
+const maxMisses = 60;
+
+/** @param {Response} response */
+const asksForToken = (response) => response.headers.get("WWW-Authenticate")?.includes('Bearer realm="swim"');
+
 /**
  * Sends a request. If the server demands the token, asks the reader for it and sends the request again.
  * @param {string} path
@@ -16,7 +24,7 @@ export async function send(path, request = {}, onAsking = undefined) {
     if (token) headers.set("Authorization", `Bearer ${token}`);
 
     const response = await fetch(path, { ...request, headers });
-    if (!response.headers.get("WWW-Authenticate")?.includes('Bearer realm="swim"')) return response;
+    if (!asksForToken(response)) return response;
     if (token !== currentToken()) continue;
 
     // Without the token for an action the reader can still read, so only an action offers to cancel.
@@ -28,5 +36,44 @@ export async function send(path, request = {}, onAsking = undefined) {
 /**
  * Posts a request that needs the right to control the dashboard.
  * @param {string} path
+ * @param {Record<string, string>} [headers]
  */
-export const control = (path) => send(path, { method: "POST", headers: { "X-Swim-Control": "1" } });
+export const control = (path, headers = {}) => send(path, { method: "POST", headers: { ...headers, "X-Swim-Control": "1" } });
+
+/**
+ * Returns the JSON of a response, or throws an error that says in words what is wrong.
+ * @param {Response} response
+ */
+export async function jsonOf(response) {
+  // The server's text explains headers, which is no help to someone who has closed the dialog.
+  if (asksForToken(response)) throw new Error("this needs the control token");
+  const answer = await response.json().catch(() => ({}));
+  if (!response.ok) throw new Error(answer.error ?? `the server answered ${response.status}`);
+  return answer;
+}
+
+/** @param {unknown} error */
+export const reasonOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/**
+ * Carries out an action of a page, and returns its result. A long action is polled, because over HTTP/1.1 a few waiting requests
+ * would take all of the browser's connections to the server.
+ * @param {string} path
+ * @param {() => void} onLasting Called once if the action is still pending at the first poll.
+ */
+export async function act(path, onLasting) {
+  const started = await control(path, { Prefer: "respond-async" });
+  const answer = await jsonOf(started);
+  if (started.status !== 202) return answer;
+
+  for (let polls = 0, misses = 0; misses < maxMisses; polls++) {
+    await new Promise((resolve) => setTimeout(resolve, pollPeriod));
+    const response = await control(`actions/${answer.id}`).catch(() => null);
+    if (!response || [404, 502, 504].includes(response.status)) misses++;
+    else if (response.status === 202) misses = 0;
+    else return jsonOf(response);
+    if (polls === 0) onLasting();
+  }
+
+  throw new Error("the result is not known, because the dashboard that started the action no longer answers");
+}

@@ -1,23 +1,26 @@
 // Draws one table of a feature's page.
 
 import { drawValue, isBlank } from "./cells.js";
-import { count, make, printable } from "./words.js";
+import { drawResult, isAt, isPending, keyOfRow } from "./results.js";
+import { count, fillLines, make, printable } from "./words.js";
 
 /**
  * @typedef {import("./cells.js").Column} Column
  * @typedef {Record<string, any>} Row
  * @typedef {{ name: string, title: string, emptyText: string | null, columns: Column[], rows: Row[], omitted: number }} Table
- * @typedef {{ table: Table, hasTitle: boolean, showsAll: boolean, allowsControl: boolean, pending: string[] }} TableView
+ * @typedef {import("./results.js").Result} Result
+ * @typedef {{ table: Table, hasTitle: boolean, showsAll: boolean, allowsControl: boolean, results: Result[] }} TableView
  */
 
 const rowsAtFirst = 15;
 const numberKinds = new Set(["number", "bytes", "seconds"]);
 
 /**
- * @param {string} action
- * @param {string} argument
+ * The rows that are drawn. A row with a result is among them, even if it has moved down meanwhile.
+ * @param {TableView} view
  */
-export const keyOfAction = (action, argument) => `${action} ${argument}`;
+const shownRows = ({ table, showsAll, results }) =>
+  table.rows.filter((row, at) => showsAll || at < rowsAtFirst || results.some((result) => isAt(result, table, row)));
 
 /**
  * Returns the heading and the table. Its buttons have no listeners: they say in their data what they stand for.
@@ -25,11 +28,11 @@ export const keyOfAction = (action, argument) => `${action} ${argument}`;
  * @returns {HTMLElement[]}
  */
 export function drawTable(view) {
-  const { table, hasTitle, showsAll } = view;
+  const { table, hasTitle } = view;
   const heading = make("h3", hasTitle ? "" : "unseen", table.title);
   if (table.rows.length === 0) return [heading, make("p", "quiet", table.emptyText)];
 
-  const rows = showsAll ? table.rows : table.rows.slice(0, rowsAtFirst);
+  const rows = shownRows(view);
   const parts = [heading, grid(view, rows)];
 
   if (rows.length < table.rows.length) {
@@ -85,28 +88,42 @@ function grid(view, rows) {
     heads.append(head);
   }
 
-  // Each row has a body of its own, which keeps it together with its details.
+  // Each row has a body of its own, which keeps it together with its details and its results.
   for (const row of rows) {
     const body = element.createTBody();
-    body.insertRow().append(...places.map((place) => cell(row[place.column.field], place, view.pending)));
+    const results = view.results.filter((result) => isAt(result, table, row));
+    body.dataset.row = keyOfRow(table, row);
+    body.insertRow().append(...places.map((place) => cell(row[place.column.field], place, results)));
 
     for (const { field, title } of details.filter((column) => !isBlank(row[column.field]))) {
-      const detail = make("td", "detail");
-      detail.colSpan = columns.length;
-      detail.append(make("span", "quiet", title), " ", make("span", "", row[field]));
-      body.insertRow().append(detail);
+      const lines = `${row[field]}${row.isCut === true ? "…" : ""}`.split(/\r?\n/);
+      addWideCell(body, "detail", columns.length).append(make("span", "quiet", title), " ", fillLines(make("span"), lines));
     }
+
+    if (results.length > 0) addWideCell(body, "results", columns.length).append(...results.map(drawResult));
   }
 
   return element;
 }
 
 /**
+ * @param {HTMLTableSectionElement} body
+ * @param {string} className
+ * @param {number} columns
+ */
+function addWideCell(body, className, columns) {
+  const element = body.insertRow().insertCell();
+  element.className = className;
+  element.colSpan = columns;
+  return element;
+}
+
+/**
  * @param {any} value
  * @param {import("./cells.js").Place} place
- * @param {string[]} pending The actions that have not ended yet.
+ * @param {Result[]} results The results of the row.
  */
-function cell(value, place, pending) {
+function cell(value, place, results) {
   const { kind, field, title } = place.column;
   const element = make("td", numberKinds.has(kind) ? "number" : "");
   element.dataset.kind = kind;
@@ -118,7 +135,9 @@ function cell(value, place, pending) {
     button.ariaLabel = printable(`${title}: ${value}`);
     button.dataset.action = field;
     button.dataset.argument = value;
-    button.disabled = pending.includes(keyOfAction(field, value));
+
+    // A disabled button would lose the focus.
+    button.ariaDisabled = String(results.some((result) => result.action === field && isPending(result)));
     element.append(button);
   } else {
     element.append(drawValue(value, place));

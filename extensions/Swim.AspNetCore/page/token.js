@@ -63,6 +63,7 @@ function accept(text) {
   // A header cannot carry other characters.
   if (!/^[ -~]+$/.test(text)) {
     write(find("token-error"), wrongToken);
+    field.value = "";
     return;
   }
 

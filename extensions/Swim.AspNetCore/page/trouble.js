@@ -1,7 +1,7 @@
 // What is wrong, before all else: the hints that this member gives, the members that do not answer, and the tiles.
 
 import { linkTo } from "./route.js";
-import { ago, count, countOf, fill, find, make, withLocalTimes, withNamesBeside, write } from "./words.js";
+import { ago, count, countOf, fill, find, make, oneLine, withLocalTimes, withNamesBeside, write } from "./words.js";
 
 const named = 6;
 
@@ -63,7 +63,7 @@ export class Trouble {
     find(card).hidden = hints.length === 0;
     const nameOf = (endpoint) => this.members.nameOf(endpoint);
     const texts = hints.map(({ text }) => withNamesBeside(withLocalTimes(text, now), nameOf));
-    fill(find(list), texts, (text) => make("p", "", text));
+    fill(find(list), texts, (text) => make("p", "", oneLine(text)));
   }
 
   /** Names the other members of a status, or the latest of many. Gives all of them, the latest first. */

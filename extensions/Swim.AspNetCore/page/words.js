@@ -48,6 +48,10 @@ export const count = (value) => number.format(value);
 /** A count with the word for what is counted. */
 export const countOf = (value, one, many = `${one}s`) => `${count(value)} ${value === 1 ? one : many}`;
 
+/** The all-clear about links. It says how many members it rests on, and that they have only reported what their probes happened to show. */
+export const noFaultyLink = (answered) =>
+  `The ${answered === 1 ? "one member that answered has" : `${count(answered)} members that answered have`} noticed no faulty link. To test the links, run 'swim doctor'.`;
+
 /** A figure on an axis, without needless digits. */
 export const plain = (value) => String(+value.toPrecision(3));
 
@@ -106,6 +110,15 @@ const escapeOf = (character) =>
  */
 export const printable = (text) => String(text ?? "").replace(hidden, escapeOf);
 
+/** A sentence with spaces in place of the line breaks that the message of an exception may have brought into it. */
+export const oneLine = (text) => String(text ?? "").replace(/\s*\n\s*/g, " ");
+
+/** Writes lines into an element that keeps line breaks. Each line is made printable by itself, because that would also escape the breaks. */
+export function fillLines(element, lines) {
+  element.textContent = lines.map(printable).join("\n");
+  return element;
+}
+
 /** Writes a text where it differs, so that nothing is painted or read aloud for nothing. */
 export function write(element, text) {
   const shown = printable(text);
@@ -123,16 +136,19 @@ export function make(name, className, text) {
   return element;
 }
 
+/** The word for a status of a member. The server counts a removed member among those that have left. */
+export const wordOf = (status, member) => (status === "left" && member?.isRemoved ? "removed" : status);
+
 /** Makes the mark of a status: a shape, a colour and a word. */
-export function makeStatus(status) {
-  const element = make("span", "status", status);
+export function makeStatus(status, word = status) {
+  const element = make("span", "status", word);
   element.dataset.status = status;
   return element;
 }
 
 const drawn = new WeakMap();
 
-/** Fills an element with what is made of each item, if these changed: a link in it keeps the focus. */
+/** Fills an element with what is made of each item, if these changed, so that its text stays selected. */
 export function fill(element, items, makeOf) {
   const state = JSON.stringify(items);
   if (drawn.get(element) === state) return;

@@ -37,6 +37,10 @@ internal sealed class Access(
         "this needs the control token of the dashboard; send the header Authorization: Bearer TOKEN, or set SWIM_CONTROL_TOKEN "
         + "for the swim command. The token of a swim agent is in the link that the agent printed";
 
+    private const string WrongToken =
+        "this needs the control token of the dashboard; the token that was sent is wrong. For the swim command, set SWIM_CONTROL_TOKEN. "
+        + "The token of a swim agent is in the link that the agent printed";
+
     private static readonly Refusal ForeignHost = new(
         StatusCodes.Status403Forbidden,
         "this dashboard answers only by a loopback name; open it as http://127.0.0.1 or http://localhost"
@@ -127,11 +131,14 @@ internal sealed class Access(
                 ?.Checks.IsAcknowledged(ProductionCheck.OpenDashboard.Id) == true;
     }
 
+    private static Refusal RefusalOfToken(int status, HttpRequest request) =>
+        new(status, Protection.TokenOf(request) is null ? NeedsToken : WrongToken, AsksForToken: true);
+
     private Refusal RefusalOfStranger(HttpContext context)
     {
         if (options.ControlToken is not null)
         {
-            return new(StatusCodes.Status403Forbidden, NeedsToken, AsksForToken: true);
+            return RefusalOfToken(StatusCodes.Status403Forbidden, context.Request);
         }
 
         var state = isDevelopment
@@ -151,6 +158,6 @@ internal sealed class Access(
         !options.AllowControl ? ReadOnly
         : !Protection.IsOwnRequest(request) ? ForeignSite
         : options.ControlToken is not null && !hasToken
-            ? new(StatusCodes.Status401Unauthorized, NeedsToken, AsksForToken: true)
+            ? RefusalOfToken(StatusCodes.Status401Unauthorized, request)
         : null;
 }

@@ -50,7 +50,7 @@ internal sealed class BeliefComparison
     {
         NodeIdentity[] first = focus is null ? [] : [NodeIdentity.Unknown(focus)];
         var name = focus?.ToString();
-        var disputed = _disputed.Keys.OrderBy(member => member.AddressBits).ThenBy(member => member.Port);
+        var disputed = _disputed.Keys.Order();
         NodeIdentity[] observers = [_gathered.Own.Identity, .. _gathered.Asked];
 
         return new BeliefsView(
@@ -94,7 +94,8 @@ internal sealed class BeliefComparison
             known?.Beliefs.IsImpaired ?? false,
             _disputed.Count(member =>
                 VerdictOf(known?.StatusOf(member.Key)) is { } verdict && verdict != member.Value
-            )
+            ),
+            known?.Beliefs.IsComplete ?? false
         );
     }
 
@@ -133,11 +134,10 @@ internal sealed class BeliefComparison
     private string? NameOf(NodeIdentity member) => _gathered.Own.GetMetadata(member).Name;
 
     /// <summary>
-    /// A member that crashed, left or is not known any more is gone: members forget at different times, and that is no
-    /// disagreement.
+    /// A member that has left or is not known is gone, and nobody waits for it. A member that is down is still awaited, so an
+    /// observer that does not know it, as after a restart, disagrees.
     /// </summary>
-    private static string? VerdictOf(string? status) =>
-        status is "down" or "left" or "unknown" ? "gone" : status;
+    private static string? VerdictOf(string? status) => status is "left" or "unknown" ? "gone" : status;
 
     /// <summary>The records of one member, by the address of the member that each is about.</summary>
     private sealed class KnownRecords(SwimBeliefs beliefs, SwimSnapshot<NodeIdentity> own)

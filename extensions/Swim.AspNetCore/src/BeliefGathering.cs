@@ -36,7 +36,7 @@ internal sealed class BeliefGathering(ISwimCluster cluster, TimeProvider clock)
             {
                 var age = clock.GetElapsedTime(_askedAt);
 
-                if (age < KeptFor && IsAbout(latest, focus))
+                if (age < KeptFor && IsAbout(latest, focus) && !HasChanged(latest, focus))
                 {
                     return latest;
                 }
@@ -64,6 +64,15 @@ internal sealed class BeliefGathering(ISwimCluster cluster, TimeProvider clock)
         || focus.Equals(_focus)
         || gathered.Asked.Any(member => member.EndPoint.Equals(focus))
         || !cluster.Snapshot.Members.Any(record => record.Identity.EndPoint.Equals(focus));
+
+    /// <summary>Whether the member in focus has changed since these answers, which would then contradict its status on the page.</summary>
+    private bool HasChanged(GatheredBeliefs gathered, IPEndPoint? focus)
+    {
+        return focus is not null && StatusIn(gathered.Own) != StatusIn(cluster.Snapshot);
+
+        MemberStatus? StatusIn(SwimSnapshot<NodeIdentity> snapshot) =>
+            snapshot.TryGetMember(NodeIdentity.Unknown(focus), out var record) ? record.Status : null;
+    }
 
     private async Task<GatheredBeliefs> GatherAsync(IPEndPoint? focus, CancellationToken cancellationToken)
     {

@@ -32,6 +32,7 @@ internal sealed record BeliefsView(
 /// <param name="LocalHealth">Its view of its own health; 0 is good.</param>
 /// <param name="IsImpaired">Whether its host runs late.</param>
 /// <param name="Differing">The number of members of which it believes something else than most.</param>
+/// <param name="IsComplete">Whether its answer lists all members that it knows.</param>
 internal sealed record ObserverView(
     [property: JsonPropertyName("endpoint")] string EndPoint,
     string? Name,
@@ -43,7 +44,8 @@ internal sealed record ObserverView(
     int Left,
     int LocalHealth,
     bool IsImpaired,
-    int Differing
+    int Differing,
+    bool IsComplete = true
 );
 
 /// <summary>What the observers believe of a member.</summary>

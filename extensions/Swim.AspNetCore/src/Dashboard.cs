@@ -18,6 +18,7 @@ internal sealed class Dashboard
     private readonly CancellationToken _stopping;
     private readonly EventStreams _streams;
     private readonly Access _access;
+    private readonly PageActions _actions;
     private readonly Lazy<BeliefGathering> _beliefs;
     private readonly Lazy<Doctor> _doctor;
 
@@ -31,6 +32,7 @@ internal sealed class Dashboard
         _options = options;
         _stopping = lifetime.ApplicationStopping;
         _streams = new EventStreams(options.MaxEventStreams, _stopping);
+        _actions = new PageActions(ClockOf(services));
 
         // The agent of the tool has a monitor that is older than its server.
         _monitor = new Lazy<DashboardMonitor>(() =>
@@ -39,7 +41,7 @@ internal sealed class Dashboard
         _beliefs = new Lazy<BeliefGathering>(() =>
             new BeliefGathering(_monitor.Value.Cluster, ClockOf(services))
         );
-        _doctor = new Lazy<Doctor>(() => new Doctor(_monitor.Value.Cluster, ClockOf(services)));
+        _doctor = new Lazy<Doctor>(() => new Doctor(_monitor.Value.Cluster, TimeProvider.System));
         var isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
         _access = new Access(options, isDevelopment, _monitor, ClockOf(services));
 
@@ -138,7 +140,8 @@ internal sealed class Dashboard
     private void MapControls(IEndpointRouteBuilder endpoints)
     {
         Post(endpoints, "pages/{name}", Pages.RevealAsync);
-        Post(endpoints, "pages/{name}/{verb}", Pages.ActAsync);
+        Post(endpoints, "pages/{name}/{verb}", _actions.StartAsync);
+        Post(endpoints, "actions/{id}", (context, _) => _actions.PollAsync(context));
         Post(endpoints, "keys/rotate", KeyControl.RotateAsync);
         Post(endpoints, "keys/install", KeyControl.InstallAsync);
         Post(endpoints, "keys/use", KeyControl.UseAsync);

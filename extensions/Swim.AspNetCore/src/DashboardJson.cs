@@ -43,8 +43,7 @@ internal sealed partial class DashboardJson : JsonSerializerContext
 
     /// <summary>Reads a view and skips unknown fields. Other JSON throws a <see cref="JsonException"/>.</summary>
     public static T Read<T>(JsonElement json) =>
-        json.Deserialize((JsonTypeInfo<T>)Strict.GetTypeInfo(typeof(T)))
-        ?? throw new JsonException("The answer is null.");
+        json.Deserialize(Strict.GetTypeInfo<T>()) ?? throw new JsonException("The answer is null.");
 
     /// <summary>Reads a message of the stream; a snapshot as the update for a reader that knows nothing.</summary>
     public static UpdateView ReadMessage(string name, JsonElement json) =>

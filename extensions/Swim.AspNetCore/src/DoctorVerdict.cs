@@ -63,7 +63,7 @@ internal sealed class DoctorVerdict(
             .. from report in reports
             from failure in report.Value.Failures
             where snapshot.StandingOf(failure.Member) is Standing.Active or Standing.Unknown
-            orderby report.Key.AddressBits, report.Key.Port
+            orderby report.Key
             select new FailedLink(report.Key, failure.Member, failure.Carriers),
         ];
         var lost = failed.ToLookup(link => link.Carriers == Both && !reports.ContainsKey(link.To));
@@ -112,7 +112,7 @@ internal sealed class DoctorVerdict(
         select new ProblemView(
             "unreachable",
             [name],
-            $"{name} answers {List(same.Select(link => link.From))} neither over UDP nor over TCP. Its process or machine has stopped, or the network drops all their packets.",
+            $"{name} answers {List(same.Select(link => link.From))} neither over UDP nor over TCP. Its process or machine has stopped, or the network drops all their packets. If 'swim members' keeps listing it as alive, other members reach it, and only these links are blocked.",
             [.. same.Select(link => link.View)]
         );
 

@@ -36,31 +36,13 @@ internal static class Pages
     public static Task RevealAsync(HttpContext context, ISwimCluster cluster) =>
         AnswerAsync(context, cluster, mayControl: true);
 
-    /// <summary>Carries out an action of a page, and answers when it has ended. Only a route of the kind <see cref="RouteKind.Control"/> may call it.</summary>
-    public static async Task ActAsync(HttpContext context, ISwimCluster cluster)
-    {
-        var argument = context.Request.Query["argument"].ToString();
-        var result = await cluster
-            .GetPages()
-            .ActAsync(
-                RouteValue(context, "name"),
-                RouteValue(context, "verb"),
-                argument,
-                context.RequestAborted
-            )
-            .ConfigureAwait(false);
-        await Answer
-            .JsonAsync(context, StatusCodes.Status200OK, result, PageJson.Default.JsonObject)
-            .ConfigureAwait(false);
-    }
-
     private static async Task AnswerAsync(HttpContext context, ISwimCluster cluster, bool mayControl)
     {
         var lookUp = context.Request.Query["find"].ToString() is { Length: > 0 } text ? text : null;
         var page = await cluster
             .GetPages()
             .ReadAsync(
-                RouteValue(context, "name"),
+                (string)context.Request.RouteValues["name"]!,
                 new(lookUp, IsBrief(context)),
                 mayControl,
                 context.RequestAborted
@@ -72,7 +54,4 @@ internal static class Pages
     }
 
     private static bool IsBrief(HttpContext context) => context.Request.Query["brief"] == "true";
-
-    private static string RouteValue(HttpContext context, string name) =>
-        (string)context.Request.RouteValues[name]!;
 }

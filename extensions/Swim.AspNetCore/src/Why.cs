@@ -17,7 +17,12 @@ internal static class Why
         }
 
         var evidence = cluster.Evidence;
-        var explanation = SwimExplanation.Of(member, evidence, cluster.Hints);
+        var explanation = SwimExplanation.OfSources(
+            member,
+            evidence,
+            cluster.Hints,
+            [$"{cluster.Identity.EndPoint}"]
+        );
 
         // The page shows the explanation alone, which is much shorter.
         var isShort = context.Request.Query["evidence"] == "none";

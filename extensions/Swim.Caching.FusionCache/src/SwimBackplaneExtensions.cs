@@ -43,8 +43,9 @@ public static class SwimBackplaneExtensions
         ArgumentNullException.ThrowIfNull(cluster);
         var options = CacheRegistration.OptionsOf(configure);
         var setup = new CacheSetup(builder);
+        var member = new Member(builder.Services, cluster);
         var registration = CacheRegistration.Add(
-            new Member(builder.Services, cluster),
+            member,
             TopicOf(options.Name, builder.CacheName),
             options,
             services => setup.BackplaneOf(services)
@@ -57,8 +58,28 @@ public static class SwimBackplaneExtensions
             return backplane.Attach(new FusionBackplane(backplane));
         });
         setup.Install();
+
+        if (builder.CacheName == FusionCacheOptions.DefaultCacheName)
+        {
+            var own = DefaultCaches(builder.Services).LastOrDefault();
+            CacheRegistration.AddCheck(member, _ => FindReplacement(builder.Services, own));
+        }
+
         return builder;
     }
+
+    private static IEnumerable<ServiceDescriptor> DefaultCaches(IServiceCollection services) =>
+        services.Where(service =>
+            service.ServiceType == typeof(IFusionCache)
+            && !service.IsKeyedService
+            && service.ImplementationFactory?.Method.Module.Assembly == typeof(IFusionCache).Assembly
+        );
+
+    /// <summary>Each call of <c>AddFusionCache</c> registers a new cache, and the container gives out the last.</summary>
+    private static string? FindReplacement(IServiceCollection services, ServiceDescriptor? own) =>
+        DefaultCaches(services).SkipWhile(cache => cache != own).Skip(1).Any()
+            ? "A later call of AddFusionCache has replaced the cache that has WithSwimBackplane, so removals would not reach other instances. Call AddFusionCache once, or give each cache its own name."
+            : null;
 
     private static void RequireMember(IServiceProvider services, string cluster)
     {

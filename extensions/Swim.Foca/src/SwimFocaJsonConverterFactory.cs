@@ -32,7 +32,7 @@ public sealed class SwimFocaJsonConverterFactory : JsonConverterFactory
         {
             TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, FocaJson.Default),
         };
-        var contract = (JsonTypeInfo<FocaFields>)inner.GetTypeInfo(typeof(FocaFields));
+        var contract = inner.GetTypeInfo<FocaFields>();
 
         return typeToConvert == typeof(FocaIdentity)
             ? new Converter<FocaIdentity>(

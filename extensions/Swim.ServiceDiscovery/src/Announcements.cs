@@ -74,7 +74,9 @@ internal sealed partial class Announcements(IServiceProvider services, string cl
         {
             if (same.DistinctBy(endpoint => endpoint.Port).Count() > 1)
             {
-                LogSeveralPorts(logger, name, string.Join(", ", AddressesOf(same)), same.First().Address);
+                throw new InvalidOperationException(
+                    $"The service {name} listens at several ports, and calls would go to each in turn: {string.Join(", ", AddressesOf(same))}. Give AnnounceService the addresses for ordinary calls, such as \"{same.MinBy(endpoint => endpoint.Port)!.Address}\". Announce a port for gRPC or for management as a named endpoint, such as _grpc.{name}."
+                );
             }
         }
 
@@ -90,16 +92,4 @@ internal sealed partial class Announcements(IServiceProvider services, string cl
         "The service {Service} is not announced, because its server listens at no address that others could call. Unless this is a test, give AnnounceService its addresses"
     )]
     private static partial void LogNotAnnounced(ILogger logger, string service);
-
-    [LoggerMessage(
-        11,
-        LogLevel.Warning,
-        "The service {Service} is announced at several ports, and calls go to each in turn: {Addresses}. If one is only for gRPC or for management, give AnnounceService the address for ordinary calls, such as \"{Example}\", and announce the other port as a named endpoint, such as _grpc.NAME"
-    )]
-    private static partial void LogSeveralPorts(
-        ILogger logger,
-        string service,
-        string addresses,
-        string example
-    );
 }

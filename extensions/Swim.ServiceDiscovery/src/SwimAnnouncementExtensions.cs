@@ -31,7 +31,8 @@ public static class SwimAnnouncementExtensions
     /// The URLs at which other members call the service, such as <c>https://10.0.0.5:8443</c>, or
     /// <c>http://*:8080</c> for the member's own address. If none are given, the addresses of this host's
     /// server are announced, and each endpoint in Kestrel's configuration is also announced by its name, such
-    /// as <c>_grpc.catalog</c>. A server that listens nowhere, such as a test server, announces nothing.
+    /// as <c>_grpc.catalog</c>. A server that listens nowhere, such as a test server, announces nothing. The host
+    /// fails to start if that leaves several ports with one scheme for the name.
     /// </param>
     /// <exception cref="ArgumentException">The name or an address cannot be used; the message says why.</exception>
     public static ISwimBuilder AnnounceService(

@@ -189,6 +189,12 @@ internal sealed class FakeCluster(ulong generation = 1) : ISwimCluster
     public Task UpdateTagsAsync(IReadOnlyDictionary<string, string> tags, CancellationToken _) =>
         Task.CompletedTask;
 
+    public Task<IReadOnlyDictionary<string, string>> ChangeTagsAsync(
+        IReadOnlyDictionary<string, string> added,
+        IReadOnlyCollection<string> deleted,
+        CancellationToken _
+    ) => Task.FromResult(added);
+
     public Task PublishAsync(string name, ReadOnlyMemory<byte> payload, CancellationToken _) =>
         Task.CompletedTask;
 

@@ -9,7 +9,7 @@ namespace Swim.Benchmarks.Cluster;
 /// <param name="Seconds">The time from the phase's last command until all members agreed; null if they did not in two minutes.</param>
 internal sealed record PhaseCost(double? Seconds, double BytesPerSecond, double MillisecondsPerSecond);
 
-/// <summary>Many members of one system in one child process, which is alone on the loopback interface.</summary>
+/// <summary>Many members of one system in one child process. No other system uses the loopback interface meanwhile.</summary>
 internal sealed class Fleet(string[] command) : IAsyncDisposable
 {
     public const int FirstPort = 10_000;
@@ -29,32 +29,41 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
 
     public long ResidentBytes => Read(process => process.WorkingSet64);
 
-    public Task StartAsync()
+    /// <summary>The ports of the running members, oldest first.</summary>
+    public IReadOnlyList<int> Ports => _ports;
+
+    /// <summary>Returns a port that no member has had, so that a member with that port is new in every system.</summary>
+    public int AllocatePort() => FirstPort + _started++;
+
+    public Task StartAsync() => StartAsync(AllocatePort());
+
+    public Task StartAsync(int port)
     {
-        _ports.Add(FirstPort + _started++);
-        return AskAsync("start", _ports[^1]);
+        _ports.Add(port);
+        return AskAsync("start", port);
     }
 
-    /// <summary>Ends the oldest members that are not seeds, with one command.</summary>
-    /// <param name="verb"><c>leave</c> or <c>crash</c>.</param>
-    /// <param name="count">How many members end.</param>
-    public Task EndOldestAsync(string verb, int count) =>
-        AskAsync(verb, [.. Enumerable.Range(0, count).Select(_ => TakePort(Seeds))]);
+    /// <summary>Lets the oldest members that are not seeds leave, with one command.</summary>
+    public Task LeaveOldestAsync(int count) =>
+        AskAsync("leave", [.. Enumerable.Range(0, count).Select(_ => RemovePort(Seeds))]);
 
-    public Task LeaveYoungestAsync() => AskAsync("leave", TakePort(_ports.Count - 1));
+    /// <summary>Ends the process with SIGKILL, so that all its members crash.</summary>
+    public Task KillAsync() => _process.KillAsync(withChildren: false);
+
+    public Task LeaveYoungestAsync() => AskAsync("leave", RemovePort(_ports.Count - 1));
 
     /// <exception cref="BenchmarkException">The process has ended.</exception>
-    public async Task<long> AskAsync(string verb, params int[] ports)
+    public async Task<long> AskAsync(string verb, params int[] numbers)
     {
         _commandedAt = Stopwatch.GetTimestamp();
-        await _process.TypeAsync($"{verb} {string.Join(' ', ports)}");
+        await _process.TypeAsync($"{verb} {string.Join(' ', numbers)}");
         return long.TryParse(await _process.ReadLineAsync(), CultureInfo.InvariantCulture, out var answer)
             ? answer
             : throw new BenchmarkException($"The members have ended at the command {verb}.");
     }
 
-    /// <summary>Runs an action, repeats the question to the process until the answer is 0 members, and returns the cost of that phase.</summary>
-    public async Task<PhaseCost> MeasureAsync(Func<Task> act, string question = "incomplete")
+    /// <summary>Runs an action, waits until all members know each other, and returns the cost of that phase.</summary>
+    public async Task<PhaseCost> MeasureAsync(Func<Task> act)
     {
         var whole = Stopwatch.StartNew();
         var bytes = BytesSent;
@@ -65,7 +74,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
         var since = _commandedAt;
         var waiting = Stopwatch.StartNew();
 
-        while (await AskAsync(question) > 0 && waiting.Elapsed < Limit)
+        while (await AskAsync("incomplete", _ports.Count) > 0 && waiting.Elapsed < Limit)
         {
             await Task.Delay(100);
         }
@@ -80,7 +89,7 @@ internal sealed class Fleet(string[] command) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _process.DisposeAsync();
 
-    private int TakePort(int index)
+    private int RemovePort(int index)
     {
         var port = _ports[index];
         _ports.RemoveAt(index);

@@ -7,23 +7,25 @@ using Swim.TestKit;
 namespace Swim.Benchmarks.Cluster;
 
 /// <summary>Runs Swim's members for a <see cref="Fleet"/>. <c>tests/Swim.Peers/fleet/main.go</c> answers the same commands with memberlist.</summary>
-internal sealed class FleetProgram(bool hasStreams, bool detectsCrashesFast)
+internal sealed class FleetProgram(SwimKey key, bool hasStreams)
 {
-    private readonly SwimKey _key = SwimKey.Create();
+    private const string Subject = "news";
+
     private readonly Dictionary<int, SwimNode> _running = [];
     private readonly ConcurrentDictionary<int, bool> _gone = [];
-    private SwimNode? _tagged;
+    private Expectation? _expectation;
+    private int _version = 1;
     private int _falseDowns;
 
-    /// <summary>Answers each line of its input with a number. A line has a verb, and the ports of the members that it is for.</summary>
+    /// <summary>Answers each line of its input with a number. A line has a verb, and the ports of the members that it is for, or the size of the cluster.</summary>
     public void Run()
     {
         while (
             Console.ReadLine()?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var verb, .. var words]
         )
         {
-            var ports = Array.ConvertAll(words, word => int.Parse(word, CultureInfo.InvariantCulture));
-            Console.WriteLine(CarryOut(verb, ports));
+            var numbers = Array.ConvertAll(words, word => int.Parse(word, CultureInfo.InvariantCulture));
+            Console.WriteLine(CarryOut(verb, numbers));
         }
     }
 
@@ -46,29 +48,45 @@ internal sealed class FleetProgram(bool hasStreams, bool detectsCrashesFast)
         await node.DisposeAsync();
     }
 
-    private long CarryOut(string verb, int[] ports)
+    /// <summary>
+    /// Whether a snapshot lists all other members of a cluster of this size, and has the tags of the last 20. Tags are checked because Swim gossips them separately.
+    /// </summary>
+    private static bool IsComplete(SwimSnapshot<NodeIdentity> snapshot, int size) =>
+        snapshot.Members.Count == size - 1
+        && snapshot.Members.TakeLast(20).All(other => snapshot.TryGetMetadata(other.Identity, out _));
+
+    private long CarryOut(string verb, int[] numbers)
     {
         switch (verb)
         {
             case "start":
-                Start(ports[0]);
+                Start(numbers[0]);
                 return 0;
             case "leave":
-                Array.ForEach(Array.ConvertAll(ports, Take), node => _ = LeaveAsync(node));
-                return 0;
-            case "crash":
-                Task.WaitAll(Array.ConvertAll(ports, port => Take(port).DisposeAsync().AsTask()));
+                Array.ForEach(Array.ConvertAll(numbers, Remove), node => _ = LeaveAsync(node));
                 return 0;
             case "tag":
-                _tagged = _running[ports[0]];
-                _ = _tagged.UpdateTagsAsync(TagsOf("2"));
+                _ = _running[numbers[0]].UpdateTagsAsync(TagsOf($"{++_version}"));
                 return 0;
+            case "value":
+                _ = _running[numbers[0]].SetStateAsync(Subject, BitConverter.GetBytes(_version));
+                return 0;
+            case "event":
+                _ = _running[numbers[0]].PublishAsync(Subject, BitConverter.GetBytes(_version));
+                return 0;
+            case "query":
+                _expectation = Expectation.OfAnswers(_running[numbers[0]], _running.Count);
+                return 0;
+            case "expect-tag" or "expect-value" or "expect-event" or "expect-join" or "expect-down":
+                _expectation = Expect(verb, numbers);
+                return 0;
+            case "known":
+                return _expectation!.WaitForLastMember();
             case "incomplete":
-                return _running.Values.Count(node => !IsComplete(node.Snapshot));
-            case "untagged":
-                return _running.Values.Count(node =>
-                    node.GetMetadata(_tagged!.Identity).Tags.GetValueOrDefault("version") != "2"
-                );
+                return _running.Values.Count(node => !IsComplete(node.Snapshot, numbers[0]));
+            case "repair":
+                // Swim's members find out by themselves that their tables differ.
+                return 0;
             case "downs":
                 return _falseDowns;
             case "heap":
@@ -78,12 +96,26 @@ internal sealed class FleetProgram(bool hasStreams, bool detectsCrashesFast)
         }
     }
 
-    /// <summary>
-    /// Whether a snapshot lists all other running members, and has the tags of the last 20. Tags are checked because Swim gossips them separately.
-    /// </summary>
-    private bool IsComplete(SwimSnapshot<NodeIdentity> snapshot) =>
-        snapshot.Members.Count == _running.Count - 1
-        && snapshot.Members.TakeLast(20).All(other => snapshot.TryGetMetadata(other.Identity, out _));
+    /// <summary>Lets all other members watch for news from or about the members with these ports.</summary>
+    private Expectation Expect(string verb, int[] ports)
+    {
+        var others = _running.Where(one => !ports.Contains(one.Key)).Select(one => one.Value);
+
+        switch (verb)
+        {
+            case "expect-tag":
+                return Expectation.OfMembers(others, ports, SwimEventKind.MetadataChanged);
+            case "expect-value":
+                return Expectation.OfValue(others, Subject, BitConverter.GetBytes(++_version));
+            case "expect-event":
+                return Expectation.OfEvent(others, Subject);
+            case "expect-join":
+                return Expectation.OfJoin(others, ports);
+            default:
+                Array.ForEach(ports, port => _gone[port] = true);
+                return Expectation.OfMembers(others, ports, SwimEventKind.MemberDown);
+        }
+    }
 
     private void Start(int port)
     {
@@ -95,10 +127,8 @@ internal sealed class FleetProgram(bool hasStreams, bool detectsCrashesFast)
                 Seeds = [.. seeds.Select(seed => SeedAddress.Parse($"{EndPointOf(seed)}"))],
                 Name = $"node-{port}",
                 Tags = TagsOf("1"),
-                Keys = [_key],
+                Keys = [key],
                 Streams = hasStreams,
-                FastCrashDetection = detectsCrashesFast,
-                LeaveOnDispose = false,
             }
         );
 
@@ -108,7 +138,7 @@ internal sealed class FleetProgram(bool hasStreams, bool detectsCrashesFast)
         }
     }
 
-    private SwimNode Take(int port)
+    private SwimNode Remove(int port)
     {
         _gone[port] = true;
         _running.Remove(port, out var node);

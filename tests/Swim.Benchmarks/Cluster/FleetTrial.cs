@@ -5,8 +5,8 @@ namespace Swim.Benchmarks.Cluster;
 /// <summary>One run of a fleet through the phases of an ordinary day.</summary>
 /// <param name="fleet">The members.</param>
 /// <param name="size">How many of them run.</param>
-/// <param name="idleTime">How long they are idle; null if only the crash and the scale-in follow their start.</param>
-internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan? idleTime)
+/// <param name="idleTime">How long they are idle.</param>
+internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan idleTime)
 {
     private const int Replacements = 60;
     private const int Visitors = 60;
@@ -36,16 +36,8 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan? idleTime)
         }
 
         await SettleAsync();
-
-        if (idleTime is { } time)
-        {
-            await PassDayAsync(time, bare);
-        }
-
-        var crash = await fleet.MeasureAsync(() => fleet.EndOldestAsync("crash", Math.Max(1, size / 100)));
-        Note("one in a hundred crash: all know, s", crash.Seconds);
-        await SettleAsync();
-        var shrink = await fleet.MeasureAsync(() => fleet.EndOldestAsync("leave", size / 2));
+        await PassDayAsync(bare);
+        var shrink = await fleet.MeasureAsync(() => fleet.LeaveOldestAsync(size / 2));
         Note("half leave at once: all know, s", shrink.Seconds);
         Note("half leave at once: processor, ms a second", shrink.MillisecondsPerSecond);
         Note("false Downs at the seeds", await fleet.AskAsync("downs"));
@@ -78,18 +70,13 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan? idleTime)
         return join.Seconds is not null;
     }
 
-    private async Task PassDayAsync(TimeSpan idle, long bareHeap)
+    private async Task PassDayAsync(long bareHeap)
     {
-        await Task.WhenAll(IdleAsync(idle), Task.Delay(RestTime));
+        await Task.WhenAll(IdleAsync(idleTime), Task.Delay(RestTime));
         Note(
             "live heap for each known member, bytes",
             (await fleet.AskAsync("heap") - bareHeap) / (size * (size - 1.0))
         );
-        var tag = await fleet.MeasureAsync(
-            () => fleet.AskAsync("tag", Fleet.FirstPort + (size / 2)),
-            "untagged"
-        );
-        Note("a changed tag: all know, s", tag.Seconds);
         await VisitAsync();
         await DeployAsync();
     }
@@ -127,7 +114,7 @@ internal sealed class FleetTrial(Fleet fleet, int size, TimeSpan? idleTime)
 
         async Task ReplaceAsync()
         {
-            await fleet.EndOldestAsync("leave", 1);
+            await fleet.LeaveOldestAsync(1);
             await fleet.StartAsync();
         }
     }

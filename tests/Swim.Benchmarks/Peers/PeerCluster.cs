@@ -23,8 +23,8 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
 
     public string Name => system.Name;
 
-    /// <summary>Each time is the list of its rounds. The costs are the means of the members.</summary>
-    public object Row =>
+    /// <summary>Each time is the median and the range of its rounds. The costs are the means of the members.</summary>
+    public object ToRow(bool isJson) =>
         new
         {
             system = Name,
@@ -32,10 +32,10 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
             residentMegabytes = Math.Round(_usages.Average(usage => usage.ResidentMegabytes)),
             idleBytesPerSecond = Math.Round(_bytesPerSecond),
             falseRemovals = _falseRemovals,
-            joinedAfterSeconds = _joined,
-            doubtedAfterSeconds = system.ReportsDoubts ? _doubted : [],
-            removedAfterSeconds = _removed,
-            mostRemovedAfterSeconds = _mostRemoved,
+            joinedAfterSeconds = CellOf(_joined, isJson),
+            doubtedAfterSeconds = CellOf(system.ReportsDoubts ? _doubted : [], isJson),
+            removedAfterSeconds = CellOf(_removed, isJson),
+            mostRemovedAfterSeconds = CellOf(_mostRemoved, isJson),
         };
 
     /// <summary>Starts a member on a new port, so that a replacement is a new member in every system.</summary>
@@ -54,7 +54,7 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
         while (Members.Count < size)
         {
             StartMember();
-            await SecondsUntilAllAsync(member => member.Trusted == Members.Count, Stopwatch.StartNew());
+            await SecondsUntilAllAsync(member => member.Trusted, Members.Count, Stopwatch.GetTimestamp());
         }
     }
 
@@ -74,15 +74,15 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
 
         for (var round = 0; round < Rounds; round++)
         {
-            var clock = Stopwatch.StartNew();
+            var killedAt = Stopwatch.GetTimestamp();
             await this[last].KillAsync(withChildren: false);
             Remove(last);
-            _doubted.Add(await SecondsUntilAllAsync(member => member.Trusted == last, clock));
-            _removed.Add(await SecondsUntilAllAsync(member => member.Listed == last, clock));
+            _doubted.Add(await SecondsUntilAllAsync(member => member.Trusted, last, killedAt));
+            _removed.Add(await SecondsUntilAllAsync(member => member.Listed, last, killedAt));
 
-            clock.Restart();
+            var startedAt = Stopwatch.GetTimestamp();
             StartMember(last);
-            _joined.Add(await SecondsUntilAllAsync(member => member.Trusted == last + 1, clock));
+            _joined.Add(await SecondsUntilAllAsync(member => member.Trusted, last + 1, startedAt));
             await Task.Delay(CalmTime);
         }
     }
@@ -96,13 +96,13 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
         for (var round = 0; round < Rounds && system.OutlivesMajority; round++)
         {
             var places = Places.Keys.Order().Skip(survivors).ToList();
-            var clock = Stopwatch.StartNew();
+            var killedAt = Stopwatch.GetTimestamp();
             await Task.WhenAll(places.Select(place => this[place].KillAsync(withChildren: false)));
             places.ForEach(place => Remove(place));
-            _mostRemoved.Add(await SecondsUntilAllAsync(member => member.Listed == survivors, clock));
+            _mostRemoved.Add(await SecondsUntilAllAsync(member => member.Listed, survivors, killedAt));
 
             places.ForEach(place => StartMember(place));
-            await SecondsUntilAllAsync(member => member.Trusted == size, Stopwatch.StartNew());
+            await SecondsUntilAllAsync(member => member.Trusted, size, Stopwatch.GetTimestamp());
             await Task.Delay(CalmTime);
         }
     }
@@ -119,18 +119,27 @@ internal sealed class PeerCluster(PeerSystem system, int? redisPort = null) : Pr
         _falseRemovals = Members.Sum(member => member.Removals) - before;
     }
 
-    private async Task<double> SecondsUntilAllAsync(Func<PeerProcess, bool> holds, Stopwatch clock)
+    private static object? CellOf(List<double> seconds, bool isJson) =>
+        isJson ? Spread.Of(seconds) : Spread.Of(seconds)?.ToString();
+
+    /// <summary>Waits until a count has this value at all members. The time is that of the last member's line, so the polling adds nothing.</summary>
+    private async Task<double> SecondsUntilAllAsync(Func<PeerProcess, PeerCount> count, int value, long since)
     {
-        while (!Members.All(holds))
+        while (true)
         {
-            if (clock.Elapsed > Deadline.Longest || Members.Any(member => member.HasExited))
+            var counts = Members.Select(count).ToList();
+
+            if (counts.TrueForAll(one => one.Value == value))
+            {
+                return Stopwatch.GetElapsedTime(since, counts.Max(one => one.Since)).TotalSeconds;
+            }
+
+            if (Stopwatch.GetElapsedTime(since) > Deadline.Longest || Members.Any(member => member.HasExited))
             {
                 throw new BenchmarkException($"The members of {Name} do not agree, or one has ended.");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(20));
         }
-
-        return Math.Round(clock.Elapsed.TotalSeconds, 1);
     }
 }

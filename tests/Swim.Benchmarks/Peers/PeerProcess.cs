@@ -1,25 +1,31 @@
+using System.Diagnostics;
 using System.Globalization;
 using Swim.TestKit;
 
 namespace Swim.Benchmarks.Peers;
 
+/// <summary>A number of members in a view.</summary>
+/// <param name="Value">The number.</param>
+/// <param name="Since">The <see cref="Stopwatch"/> timestamp of the line that changed the number last.</param>
+internal readonly record struct PeerCount(int Value, long Since)
+{
+    public PeerCount ChangedTo(int value) => value == Value ? this : new(value, Stopwatch.GetTimestamp());
+}
+
 /// <summary>A member of any system, with the view of its cluster that it has printed last.</summary>
 internal sealed class PeerProcess : ChildProcess
 {
-    private volatile View _view = new(0, 0, 0);
+    private volatile View _view = new(default, default, 0);
 
     public PeerProcess(PeerSystem system, int port, int seedPort)
-        : base(
-            system.CommandFor(port, seedPort),
-            Deadline.Longest,
-            Path.GetDirectoryName(PeerSystem.DotnetProgram)
-        ) => Follow(Read, Console.Error.WriteLine);
+        : base(system.CommandFor(port, seedPort), Deadline.Longest, PeerSystem.Folder) =>
+        Follow(Read, Console.Error.WriteLine);
 
     /// <summary>The number of members that this member lists, including itself.</summary>
-    public int Listed => _view.Listed;
+    public PeerCount Listed => _view.Listed;
 
     /// <summary>The number of listed members that this member does not suspect.</summary>
-    public int Trusted => _view.Trusted;
+    public PeerCount Trusted => _view.Trusted;
 
     /// <summary>How often this member has removed another from its list.</summary>
     public int Removals => _view.Removals;
@@ -36,16 +42,20 @@ internal sealed class PeerProcess : ChildProcess
         }
         else if (line.Contains("serf: EventMemberJoin:", StringComparison.Ordinal))
         {
-            Update(Listed + 1, Listed + 1);
+            Update(Listed.Value + 1, Listed.Value + 1);
         }
         else if (line.Contains("serf: EventMemberFailed:", StringComparison.Ordinal))
         {
-            Update(Listed - 1, Listed - 1);
+            Update(Listed.Value - 1, Listed.Value - 1);
         }
     }
 
     private void Update(int listed, int trusted) =>
-        _view = new View(listed, trusted, Removals + Math.Max(0, Listed - listed));
+        _view = new View(
+            Listed.ChangedTo(listed),
+            Trusted.ChangedTo(trusted),
+            Removals + Math.Max(0, Listed.Value - listed)
+        );
 
-    private sealed record View(int Listed, int Trusted, int Removals);
+    private sealed record View(PeerCount Listed, PeerCount Trusted, int Removals);
 }

@@ -11,9 +11,6 @@ internal sealed record PeerSystem(string Name, int FirstPort)
 
     public const string Project = "tests/Swim.Peers";
 
-    /// <summary>The name of Swim with <c>FastCrashDetection</c>.</summary>
-    public const string SwimFast = "swim-fast";
-
     /// <summary>A host of .NET without a member, which shows how much of the memory is the runtime's.</summary>
     public static readonly PeerSystem EmptyHost = new("empty", 10_000);
 
@@ -21,19 +18,22 @@ internal sealed record PeerSystem(string Name, int FirstPort)
     public static readonly PeerSystem[] All =
     [
         new("swim", 11_000),
-        new(SwimFast, 16_000),
         new("memberlist", 12_000),
         new("serf", 13_000),
         new("akka", 14_000),
         new("orleans", 15_000),
+        new("erlang", 16_000),
     ];
 
     public static string DotnetProgram => BuiltProgram.PathOf(Project, "Swim.Peers");
 
-    public static string GoProgram => Path.Combine(Path.GetDirectoryName(DotnetProgram)!, "memberlist");
+    /// <summary>The folder with the built members of all systems, which is also their working directory.</summary>
+    public static string Folder => Path.GetDirectoryName(DotnetProgram)!;
+
+    public static string GoProgram => Path.Combine(Folder, "memberlist");
 
     /// <summary>Whether the system tells a program of a member that is suspected and not removed yet.</summary>
-    public bool ReportsDoubts => Name is "swim" or SwimFast or "akka";
+    public bool ReportsDoubts => Name is "swim" or "akka";
 
     /// <summary>Whether a minority continues when most members crash. Akka.Cluster shuts it down.</summary>
     public bool OutlivesMajority => Name != "akka";
@@ -45,7 +45,7 @@ internal sealed record PeerSystem(string Name, int FirstPort)
     public string[] CommandFor(int port, int seedPort) =>
         Name switch
         {
-            "memberlist" => [GoProgram, $"{port}", $"{seedPort}"],
+            "memberlist" => [GoProgram, $"{port}", $"{seedPort}", ClusterKey.Text],
             "serf" =>
             [
                 "serf",
@@ -53,8 +53,17 @@ internal sealed record PeerSystem(string Name, int FirstPort)
                 $"-node={port}",
                 $"-bind=127.0.0.1:{port}",
                 $"-join=127.0.0.1:{seedPort}",
+                $"-encrypt={ClusterKey.Text}",
                 "-rpc-addr=127.0.0.1:0",
             ],
-            _ => ["dotnet", DotnetProgram, Name, $"{port}", $"{seedPort}"],
+            "erlang" =>
+            [
+                "erl",
+                "-noshell",
+                .. new[] { "-name", $"node{port}@127.0.0.1", "-setcookie", "peers" },
+                .. new[] { "-kernel", "inet_dist_listen_min", $"{port}", "inet_dist_listen_max", $"{port}" },
+                .. new[] { "-run", "member", "main", $"node{seedPort}@127.0.0.1" },
+            ],
+            _ => ["dotnet", DotnetProgram, Name, $"{port}", $"{seedPort}", ClusterKey.Text],
         };
 }

@@ -19,7 +19,7 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
                 return await PrivateNetwork.RunInsideAsync();
             }
 
-            await CompareAsync(new Report(isJson));
+            await CompareAsync(isJson);
             return 0;
         }
         catch (BenchmarkException error)
@@ -54,9 +54,15 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
         {
             await Tools.BuildWithMemberlistAsync("memberlist", PeerSystem.GoProgram);
         }
+
+        if (Has("erlang"))
+        {
+            var source = Path.Combine(project, "erlang", "member.erl");
+            await Tools.RunAsync(new("erlc", ["-o", PeerSystem.Folder, source]), "erlang-base");
+        }
     }
 
-    private async Task CompareAsync(Report report)
+    private async Task CompareAsync(bool isJson)
     {
         await PrivateNetwork.PrepareAsync([PeerSystem.EmptyHost, .. systems]);
         using var redis = Has("orleans") ? await RedisServer.StartAsync() : null;
@@ -77,7 +83,8 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
             );
             await Console.Error.WriteLineAsync($"dropping {lossPercent}% of all packets");
             await Task.WhenAll(clusters.Select(cluster => cluster.MeasureLossAsync(lossPercent)));
-            Array.ForEach([empty, .. clusters], cluster => report.Add(cluster.Row));
+            var report = new Report(isJson);
+            Array.ForEach([empty, .. clusters], cluster => report.Add(cluster.ToRow(isJson)));
         }
         finally
         {

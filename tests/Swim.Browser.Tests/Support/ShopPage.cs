@@ -78,7 +78,9 @@ internal sealed record ShopPage(IPage Page, string Name)
     {
         await Page.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync();
         var shown = await Page.Locator("#notice", new() { HasText = notice }).InnerTextAsync();
-        await Page.WaitForLoadStateAsync();
+
+        // WaitForLoadStateAsync can miss a load that ends just as it begins to wait, so this asks the page.
+        await Page.WaitForFunctionAsync("() => document.readyState === 'complete'");
         return shown.Split(' ')[0];
     }
 

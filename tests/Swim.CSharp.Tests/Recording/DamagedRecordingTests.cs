@@ -46,7 +46,9 @@ public sealed class DamagedRecordingTests
     [Theory]
     [InlineData(0x01)]
     [InlineData(0x02)]
-    [InlineData(0x06)]
+    [InlineData(0x0A)]
+    [InlineData(0x0B)]
+    [InlineData(0x0F)]
     [InlineData(0x10)]
     [InlineData(0x40)]
     [InlineData(0x80)]
@@ -72,13 +74,13 @@ public sealed class DamagedRecordingTests
                     // A checkpoint of that version is shorter.
                     Assert.EndsWith("contents", damage!.Message);
                     break;
-                case RecordingFormat.PreludeSize - 1 when bytes[at] is 4 or 5 or 6:
+                case RecordingFormat.PreludeSize - 1 when bytes[at] is >= 4 and <= 7:
                     // Those versions differ only in rules and in changes of state that this recording does not have.
                     Assert.Null(damage);
                     break;
                 case RecordingFormat.PreludeSize - 1:
                     Assert.Equal(
-                        $"tape is a recording of version {7 ^ flipped}; only versions 2 to 7 can be read, so open it with the release that wrote it",
+                        $"tape is a recording of version {8 ^ flipped}; only versions 2 to 8 can be read, so open it with the release that wrote it",
                         damage!.Message
                     );
                     break;

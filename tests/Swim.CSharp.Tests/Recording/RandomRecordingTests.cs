@@ -21,7 +21,7 @@ public sealed class RandomRecordingTests
         Same.Steps(lives, replayed, keepsPayloads);
 
         // Else the dice did not fall as they should.
-        Assert.Equal(15, lives.Select(life => life.Event.Tag).Distinct().Count());
+        Assert.Equal(17, lives.Select(life => life.Event.Tag).Distinct().Count());
         Assert.Contains(replayed, step => step.Entry.Answers.Contains(false));
         Assert.Contains(replayed, step => step.Entry.Answers.Count > 3);
         Assert.Contains(lives, life => life.After.Broadcasts.Count > 3);

@@ -73,6 +73,8 @@ public sealed class RecordedEventTests
         CoreEvent.NewHealthObserved(false),
         CoreEvent.NewStreamFailed(Other),
         CoreEvent.NewPortReportedClosed(Other),
+        CoreEvent.NewCrashSuspected(Other),
+        CoreEvent.PassOnNews,
         CoreEvent.NewShare(SharedItemKind.Metadata, "", Items[0]),
         CoreEvent.NewShare(SharedItemKind.State, "größer", default),
         CoreEvent.NewAnswerEvent(Published, Items[0]),
@@ -106,7 +108,7 @@ public sealed class RecordedEventTests
     [Fact]
     public void There_is_a_case_for_every_event_and_every_timer()
     {
-        Assert.Equal(17, All.Select(happened => happened.Tag).Distinct().Count());
+        Assert.Equal(19, All.Select(happened => happened.Tag).Distinct().Count());
         var timers = All.Where(happened => happened.IsTimerFired).Select(happened => happened.timer!.Tag);
         Assert.Equal(14, timers.Distinct().Count());
     }

@@ -102,8 +102,10 @@ internal sealed class AnyEvents(Random random)
     }
 
     private CoreEvent Operation(State<NodeIdentity> state) =>
-        random.Next(18) switch
+        random.Next(20) switch
         {
+            19 => CoreEvent.PassOnNews,
+            18 => CoreEvent.NewCrashSuspected(AnyMember(state)),
             17 => CoreEvent.NewPortReportedClosed(AnyMember(state)),
             0 => CoreEvent.NewAnnounceTo(AnyMember(state)),
             1 => CoreEvent.GossipNow,

@@ -315,7 +315,9 @@ public sealed class CacheTrustTests : CacheTest
     {
         var seed = Cluster.Add();
         Cluster.BlocksDatagrams = !isRefused;
-        var cache = new VirtualCache(Cluster, Cluster.Add(null, seed), Options);
+        var only = Cluster.Add(null, seed);
+        only.Options = only.Options with { Seeds = [only.Seed, seed.Seed] };
+        var cache = new VirtualCache(Cluster, only, Options);
         Caches.Add(cache);
         Read(55);
 

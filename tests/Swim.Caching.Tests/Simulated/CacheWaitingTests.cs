@@ -162,7 +162,7 @@ public sealed class CacheWaitingTests : CacheTest
         Cluster.Run(5);
         Cluster.Split(caches[1].Machine);
         Cluster.Run(Options.MaxStaleTime.TotalSeconds);
-        var end = Cluster.Seconds + Options.MaxPartitionTime.TotalSeconds + 60;
+        var end = Cluster.Seconds + FaultRun.PartitionSeconds + 60;
 
         while (Cluster.Seconds < end)
         {

@@ -49,12 +49,9 @@ internal sealed class CacheWorkload : Workload
             null => 0,
             { } crash when IsSeen(crash) => Math.Max(crash.RecoveredAt, crash.From + crash.Seconds)
                 + ReturnSeconds,
-            { } loss when loss.Harm.HasFlag(Harm.Crash) => Run.Scenario.IsStrict
+            { } loss when loss.Harm.HasFlag(Harm.Crash) => Run.NeedsOperator
                 ? Run.CalmSince + 3
-                : Math.Max(
-                    loss.From + FaultRun.PartitionSeconds + 30,
-                    loss.From + loss.Seconds + ReturnSeconds
-                ),
+                : loss.From + loss.Seconds + FaultRun.PartitionSeconds + 30,
             { } jump when jump.Harm.HasFlag(Harm.WrongClock) => jump.Until + MaxStale,
             { } fault when (fault.Harm & Harm.Hindrance) != 0 => fault.HindersUntil(
                 Fleet.All[0],
@@ -98,10 +95,10 @@ internal sealed class CacheWorkload : Workload
                 _wereReady.Add(cache);
             }
 
-            // R21.4, R25.4: an instance catches up only when it knows the others, and a strict one when it has met a quorum of its seeds.
+            // R21.4, R25.4: an instance catches up only when it is admitted and knows the others, and a strict one when it has met a quorum of its seeds.
             if (
                 cache.IsReady
-                && !cache.Process.Context.View.AwaitsMetadata
+                && cache.Process.Context.View is { AwaitsMetadata: false, Admission: Admission.Admitted }
                 && !(Run.Scenario.IsStrict && cache.Process.Context.View.Reach.HasFlag(Reach.MayBeCutOff))
             )
             {

@@ -121,8 +121,33 @@ public sealed class LostInstanceTests : CacheTest
         Array.ForEach(caches[2..], one => one.Stop());
         Cluster.Run(5);
         Cluster.Network.Heal();
-        Cluster.Run(Options.MaxPartitionTime.TotalSeconds);
+        Cluster.Run(FaultRun.PartitionSeconds);
 
         Assert.True(caches[0].Backplane.Report().IsTrusted);
+    }
+
+    [Fact]
+    public void R22_17_A_cache_keeps_its_bound_until_the_seeds_have_dropped_a_silent_instance()
+    {
+        var listed = Defaults with { Seeds = [SeedAddress.Parse("web")] };
+        Cluster.Names["web"] =
+        [
+            .. Enumerable
+                .Range(1, 3)
+                .Select(last => new System.Net.IPEndPoint(
+                    new System.Net.IPAddress([10, 0, 0, (byte)last]),
+                    7946
+                )),
+        ];
+        var caches = Form(3, listed);
+        Read(60);
+        Lose(caches[2]);
+        Read(400);
+        var report = caches[0].Backplane.Report();
+        Assert.False(report.IsTrusted);
+        Assert.Contains($"run: swim remove \"{caches[2].Process.Identity}\"", report.Doubt);
+
+        Cluster.Names["web"] = Cluster.Names["web"][..2];
+        Assert.InRange(Cluster.Within(140, () => caches[0].Backplane.Report().IsTrusted), 120, 140);
     }
 }

@@ -96,7 +96,7 @@ public sealed class WitnessCacheTests : CacheTest
         Read(15);
         Assert.Equal(Standing.Unknown, newcomer.Machine.Member.Snapshot.StandingOf(all[0].Process.Identity));
         Array.ForEach(all[2..], one => one.Stop());
-        Read(Options.MaxPartitionTime.TotalSeconds + 30);
+        Read(FaultRun.PartitionSeconds + 30);
 
         Assert.Equal(areLost, newcomer.Backplane.Report().IsTrusted);
     }
@@ -130,6 +130,7 @@ public sealed class WitnessCacheTests : CacheTest
     [Trait("Tier", "Slow")]
     public void R24_4_An_instance_that_was_written_off_during_an_outage_of_the_database_is_absent_again()
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = Form(3);
         _database.IsDown = true;
         Cluster.Split(all[0].Machine);

@@ -44,7 +44,9 @@ public sealed partial class CommandListTests
     private static IEnumerable<string> Words(string command, string help) =>
         from match in Option().Matches(help)
         from name in match.Groups["names"].Value.Split(", ")
-        from value in Values(match.Groups["value"].Value, match.Groups["several"].Success)
+        let isSeveral = match.Groups["several"].Success
+        let isOptional = match.Groups["optional"].Success && !isSeveral
+        from value in Values(match.Groups["value"].Value, isSeveral).Concat(isOptional ? [""] : [])
         select string.Join(' ', new[] { command, name, value }.Where(word => word.Length > 0));
 
     /// <summary>What an option takes: the words that can be typed, or any value. The name of a value in the help may change.</summary>
@@ -61,9 +63,9 @@ public sealed partial class CommandListTests
     [GeneratedRegex("^    (?<name>[a-z]+) <options>", RegexOptions.Multiline)]
     private static partial Regex Command();
 
-    // As in "--help, -h", "--bind <ADDRESS:PORT>", "--tag [<KEY=VALUE>...]" and "<FILE>".
+    // As in "--help, -h", "--bind <ADDRESS:PORT>", "--tag [<KEY=VALUE>...]", "--flag [<true|false>]" and "<FILE>".
     [GeneratedRegex(
-        @"^    (?=[-<])(?<names>-[a-z-]+(, -[a-z-]+)*)?( ?\[?<(?<value>[^>]+)>(?<several>\.\.\.)?)?",
+        @"^    (?=[-<])(?<names>-[a-z-]+(, -[a-z-]+)*)?( ?(?<optional>\[)?<(?<value>[^>]+)>(?<several>\.\.\.)?)?",
         RegexOptions.Multiline
     )]
     private static partial Regex Option();

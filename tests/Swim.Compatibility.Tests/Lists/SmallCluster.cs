@@ -10,8 +10,15 @@ public sealed class SmallCluster : IAsyncLifetime
     /// <summary>The control token of the agents, which the commands send.</summary>
     public const string Token = "the-control-token-of-the-small-cluster";
 
-    // No suspicion expires: what the members say does not depend on how busy the machine is.
-    private static readonly string[] Lasting = ["--config", "local", "suspect-to-down-after=1h"];
+    // No member is declared Down, so a restart always renames it, however busy the machine is.
+    private static readonly string[] Lasting =
+    [
+        "--config",
+        "local",
+        "suspect-to-down-after=1h",
+        "--fast-crash-detection",
+        "false",
+    ];
 
     // Faults of all kinds, so that each of the figures has a value.
     private const string Eventful = """

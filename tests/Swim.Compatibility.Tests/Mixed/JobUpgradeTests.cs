@@ -51,20 +51,25 @@ public sealed class JobUpgradeTests
         await using var cluster = new ShopCluster();
         var file = $"LastRunFile={folder["shared"]}";
         var writer = await cluster.AddAsync(ReleasedProgram.Today, file);
-        await cluster.JobsRunAsync();
+        await LastRunAtAsync(writer);
         await cluster.StopAsync(writer);
         var lines = await File.ReadAllLinesAsync(folder["shared"], Deadline.Token);
         Assert.StartsWith("schedule ", lines[1]);
 
         var reader = await cluster.AddAsync(ReleasedProgram.Previous, file, "SettleTime=01:00:00");
 
+        Assert.Equal(lines[0], $"ran {(await LastRunAtAsync(reader)).UtcDateTime:O}");
+    }
+
+    private static async Task<DateTimeOffset> LastRunAtAsync(Shop shop)
+    {
         JsonElement known = default;
         await Deadline.PollAsync(
-            async () => (known = await reader.Process.AskAsync("last-run")).GetString() is not null,
-            () => "the release knows the last run",
+            async () => (known = await shop.Process.AskAsync("last-run")).GetString() is not null,
+            () => $"{shop.Name} knows a last run",
             MemberProcess.LookPause
         );
-        Assert.Equal(lines[0], $"ran {known.GetDateTimeOffset().UtcDateTime:O}");
+        return known.GetDateTimeOffset();
     }
 
     private static async Task ShareStateAsync(IReadOnlyList<Shop> shops, Shop added, OrderLimit limit)

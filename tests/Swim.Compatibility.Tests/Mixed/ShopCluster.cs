@@ -72,7 +72,7 @@ internal sealed class ShopCluster(bool hasKey = true) : IAsyncDisposable
         );
     }
 
-    /// <summary>Stops all instances, the youngest first, and checks that no run has overlapped or repeated another. Returns the runs.</summary>
+    /// <summary>Stops all instances, the youngest first, and checks that no run has overlapped another, or repeated one that was not cancelled. Returns the runs.</summary>
     public async Task<IReadOnlyList<Run>> StopAndCheckRunsAsync()
     {
         while (_serving is [.., var youngest])
@@ -93,6 +93,7 @@ internal sealed class ShopCluster(bool hasKey = true) : IAsyncDisposable
         Offenders.AssertNone(
             from pair in pairs
             where pair.First.Job == "Report" && pair.First.Shop != pair.Second.Shop
+            where !pair.First.WasCancelled
             where pair.First.Began.ToUnixTimeSeconds() == pair.Second.Began.ToUnixTimeSeconds()
             select $"{pair.Second} repeats {pair.First}"
         );
@@ -109,7 +110,7 @@ internal sealed class ShopCluster(bool hasKey = true) : IAsyncDisposable
         (await shop.Process.AskAsync("runs")).Deserialize<Run[]>()!.Select(run => run with { Shop = shop });
 
     /// <summary>A run of a job, or of the worker for one key. It has no end while it is in progress.</summary>
-    public sealed record Run(string Job, DateTimeOffset Began, DateTimeOffset? Ended)
+    public sealed record Run(string Job, DateTimeOffset Began, DateTimeOffset? Ended, bool WasCancelled)
     {
         [System.Text.Json.Serialization.JsonIgnore]
         public Shop Shop { get; init; } = null!;

@@ -110,6 +110,8 @@ let trigger (stepping: TestId) (event: Event<TestId>) : string =
     | AnswerEvent(asked, _) -> $"caller: AnswerEvent {asked.Key}"
     | ChangeState(change, state) -> $"host: ChangeState {change} {state.Key}"
     | PortReportedClosed peer -> $"host: the port of {identity peer} is closed"
+    | CrashSuspected peer -> $"host: the watched {identity peer} has closed ports"
+    | PassOnNews -> "host: pass on the news"
     | StreamFailed peer -> $"host: no stream to {identity peer}"
     | BroadcastAccepted _ -> "broadcast handler: BroadcastAccepted"
     | BroadcastsHandled -> "broadcast handler: BroadcastsHandled"

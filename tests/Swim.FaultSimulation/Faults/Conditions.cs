@@ -47,6 +47,7 @@ internal sealed class Conditions(VirtualCluster cluster, Action repairNames)
     private static void Repair(VirtualMachine machine)
     {
         machine.RejectsTcp = false;
+        machine.RejectsTcpByIcmp = false;
         machine.RejectsUdp = false;
         machine.DropsUdp = false;
         machine.ForwardsOnlyTcp = false;

@@ -6,10 +6,10 @@ namespace Swim.FaultSimulation;
 /// </summary>
 internal sealed class FaultRun
 {
-    /// <summary>The default of <c>MaxPartitionTime</c>.</summary>
+    /// <summary>How long the evidence that a silent instance is lost must last (R22.17).</summary>
     public const double PartitionSeconds = 120;
 
-    // The longest time that the recovery from overlapping faults may take. Jobs and caches may wait for MaxPartitionTime in addition.
+    // The longest time that the recovery from overlapping faults may take. Jobs and caches may wait for evidence in addition.
     private const double RecoverySeconds = 30;
 
     private const double UnattendedSeconds = 40;
@@ -62,6 +62,14 @@ internal sealed class FaultRun
     public InjectedFault? OnlyFault =>
         Scenario is { HasTimes: true, IsOrdinaryDay: false } ? Timeline.Faults.FirstOrDefault() : null;
 
+    /// <summary>
+    /// Whether an operator removes the processes that have ended. Strict instances accept no other evidence. Other instances have none for a lost machine if their
+    /// seeds do not list the addresses that the members advertise.
+    /// </summary>
+    public bool NeedsOperator =>
+        Scenario.IsStrict
+        || (Scenario.SeedKind != SeedKind.AdvertisedAddresses && Fleet.All.Exists(MayHaveEndedUnseen));
+
     /// <summary>Whether the schedule keeps the premises of a guarantee.</summary>
     public bool Promises(Guarantee guarantee) =>
         guarantee.ChoicesIn(Scenario).Exists(needs => (needs & _broken) == Premise.None);
@@ -98,8 +106,8 @@ internal sealed class FaultRun
         RunUntil(() => Fleet.IsWhole, "The instances do not form one cluster again");
         RunUntil(() => !Fleet.Running.Exists(one => one.IsStopping), "A stop does not end");
 
-        // Strict instances first get the time to show that they need no operator while a quorum runs.
-        if (Scenario.IsStrict)
+        // The instances first get the time to show that they need no operator while a quorum runs.
+        if (NeedsOperator)
         {
             Cluster.Run(UnattendedSeconds);
             RunUntil(Fleet.TryRemoveEnded, "A process that has ended stays active");
@@ -148,6 +156,10 @@ internal sealed class FaultRun
                 Timeline.TellDetail($"  {process} logs {entry.Id}: {entry.Message}");
         }
     }
+
+    private bool MayHaveEndedUnseen(VirtualProcess process) =>
+        process.EndedAt is { } endedAt
+        && (!process.HasEndedInOrder || Timeline.Has(Harm.Outage, process.StoppingSince ?? endedAt, endedAt));
 
     private void RunUntil(Func<bool> holds, string failure)
     {

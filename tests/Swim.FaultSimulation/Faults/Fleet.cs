@@ -146,7 +146,7 @@ internal sealed class Fleet(FaultRun run)
         && !(stopped.EndedAt < other.StartedAt - NewsSeconds);
 
     /// <summary>
-    /// Removes each process that has ended, as an operator of strict instances may have to (R25.3). Returns false if such a process is still seen as
+    /// Plays an operator who removes each process that has ended (R22.17, R25.3). Returns false if such a process is still seen as
     /// active.
     /// </summary>
     public bool TryRemoveEnded()
@@ -163,11 +163,6 @@ internal sealed class Fleet(FaultRun run)
         }
 
         run.Timeline.Tell("an operator removes the processes that have ended");
-
-        // Only a strict member accepts the removal of a process that it has never known.
-        ended.RemoveAll(one =>
-            !run.Scenario.IsStrict && asked.Member.Snapshot.StandingOf(one.Identity) != Standing.Silent
-        );
         ended.ForEach(one => asked.Remove(one.Identity));
         return true;
     }

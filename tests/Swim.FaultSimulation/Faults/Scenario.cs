@@ -35,8 +35,8 @@ internal sealed record Scenario(
     /// <summary>Whether all instances have <see cref="SwimNodeOptions.StrictGuarantees"/>. The faults of a seed are the same in both modes.</summary>
     public bool IsStrict { get; init; }
 
-    /// <summary>Whether all instances have <see cref="SwimNodeOptions.FastCrashDetection"/>, as with a third of the seeds of each <see cref="RunKind"/>.</summary>
-    public bool DetectsCrashesFast { get; init; }
+    /// <summary>Whether all instances have <see cref="SwimNodeOptions.FastCrashDetection"/>, as with five of six seeds of each <see cref="RunKind"/>.</summary>
+    public bool DetectsCrashesFast { get; init; } = true;
 
     public SeedKind SeedKind { get; init; }
 
@@ -76,7 +76,7 @@ internal sealed record Scenario(
         return scenario with
         {
             Faults = [.. scenario.Faults.Where(one => one.Kind != LifecycleFaults.Rejoin)],
-            DetectsCrashesFast = randomSeed % 3 == 2,
+            DetectsCrashesFast = randomSeed % 6 != 0,
         };
     }
 

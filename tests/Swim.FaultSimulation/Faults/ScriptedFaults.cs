@@ -5,6 +5,7 @@ internal static class ScriptedFaults
 {
     public const string Partition = "partition";
     public const string Firewall = "rejecting firewall";
+    public const string IcmpFirewall = "firewall that rejects by ICMP";
     public const string ReusedAddress = "reused address";
     public const string NewMemberAtAddress = "new member at the address";
 
@@ -20,9 +21,10 @@ internal static class ScriptedFaults
     /// <summary>Cuts off a process that keeps running, in one of the ways that the constants name.</summary>
     public static void CutOff(this VirtualCluster cluster, VirtualMachine machine, string fault)
     {
-        if (fault == Firewall)
+        if (fault is Firewall or IcmpFirewall)
         {
-            machine.RejectsTcp = true;
+            machine.RejectsTcp = fault == Firewall;
+            machine.RejectsTcpByIcmp = fault == IcmpFirewall;
             machine.RejectsUdp = true;
             return;
         }

@@ -59,6 +59,12 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>Whether a firewall answers each TCP packet from and to this machine with a reset.</summary>
     public bool RejectsTcp { get; set; }
 
+    /// <summary>
+    /// Whether a firewall answers each TCP packet from and to this machine with an ICMP error, as a plain <c>REJECT</c> does. A dial fails at once, and an
+    /// open connection hangs.
+    /// </summary>
+    public bool RejectsTcpByIcmp { get; set; }
+
     /// <summary>Whether a firewall answers each datagram from and to this machine as if the port were closed.</summary>
     public bool RejectsUdp { get; set; }
 
@@ -127,7 +133,10 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
         IsOnNetwork
         && other.IsOnNetwork
         && cluster.Network.HasStreams
+        && !GetsIcmpForTcpTo(other)
         && cluster.Network.Connects(Number, other.Number);
+
+    public bool GetsIcmpForTcpTo(VirtualMachine other) => RejectsTcpByIcmp || other.RejectsTcpByIcmp;
 
     /// <summary>Occupies the links of both machines with these bytes of a TCP connection, and returns the ticks until the bytes have passed.</summary>
     public long Transmit(VirtualMachine to, int bytes) =>
@@ -190,6 +199,7 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     {
         RejectsTcp = true;
         Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true, SocketEnd.Closed));
+        Process.Transport.EndWatches();
     }
 
     public void Leave() => Do(() => Member.Instance.LeaveCluster(Member.Runtime));
@@ -211,6 +221,8 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>Replaces the member's metadata with bytes that no member can read, so that the others see a member whose metadata has not arrived.</summary>
     public VirtualMachine HideMetadata()
     {
+        // A member publishes its metadata anew when it is admitted.
+        Do(() => Member.Life.Admit(Admission.Admitted));
         Do(() => Member.Instance.SetMetadata(new byte[] { 0 }, Member.Runtime));
         return this;
     }

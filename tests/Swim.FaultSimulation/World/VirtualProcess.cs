@@ -39,6 +39,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         Context = new MemberContext(setup) { TagEditing = EditTags };
         _messages = new VirtualMessenger(cluster, machine, this);
         Killed += () => _messages.Sockets.ToList().ForEach(socket => socket.Abandon());
+        Killed += Transport.EndWatches;
         Log.OnLog = cluster.FailIfCritical;
         machine.AttachExtensions(this);
         var clock = new MemberClock(Now.TimeOfDay);
@@ -168,6 +169,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     /// <summary>Raised when a probe has ended, with or without an answer.</summary>
     public event Action<SwimProbe>? ProbeEnded;
 
+    /// <summary>Raised when the member begins a check of a TCP port.</summary>
+    public event Action<IPEndPoint>? TcpChecked;
+
     public void Kill()
     {
         if (!_isKilled)
@@ -176,6 +180,13 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
             EndedAt = _cluster.Seconds;
             Killed?.Invoke();
         }
+    }
+
+    /// <summary>Kills the process after a NAT or a firewall has forgotten its idle connections, so that no watcher sees them end.</summary>
+    public void KillUnwatched()
+    {
+        Killed -= Transport.EndWatches;
+        Kill();
     }
 
     /// <summary>
@@ -267,7 +278,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
     public Task WithdrawAsync() => Task.CompletedTask;
 
-    public Task EndHandlersAsync() => Task.CompletedTask;
+    public Task EndHandlersAsync(CancellationToken shutdown) => Task.CompletedTask;
 
     public override string ToString() => _name;
 
@@ -275,9 +286,16 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     {
         Keep(Errands, errand);
 
-        if (errand is CheckPortsClosed check)
+        if (errand is CheckUdpPort check)
         {
-            Transport.CheckPorts(check, result => End(() => result));
+            Transport.CheckUdp(check, result => End(() => result));
+            return;
+        }
+
+        if (errand is CheckTcpPort tcp)
+        {
+            TcpChecked?.Invoke(tcp.EndPoint);
+            Transport.CheckTcp(tcp, end => End(() => end));
             return;
         }
 
@@ -350,6 +368,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
                 ),
                 SaveKeys or SaveFile when _machine.IsDiskFull => new IOException("No space left on device"),
                 SaveFile save => _machine.MembersLines = save.Lines,
+                LookUp when _cluster.IsNameServerDown => new SocketException((int)SocketError.TryAgain),
                 LookUp name => _cluster.Names.GetValueOrDefault(name.Seed.Host)
                     ?? throw new SocketException((int)SocketError.HostNotFound),
                 _ => Host.Errands.RunAsync(errand, Member.Options, default).GetAwaiter().GetResult(),

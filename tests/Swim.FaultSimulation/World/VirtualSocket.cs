@@ -52,6 +52,10 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
         {
             cluster.After(1, () => Connect(to));
         }
+        else if (owner.Machine.GetsIcmpForTcpTo(machine))
+        {
+            cluster.At(cluster.Ticks + delay, () => Fail(SocketEnd.Rejected));
+        }
         else if (machine.HasSidecar && !machine.IsRunning && !IsRejected(machine))
         {
             cluster.At(cluster.Ticks + delay, () =>
@@ -112,6 +116,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
     /// <summary>A process without a free descriptor accepts no connection, which to the dialling end is like no answer.</summary>
     private bool IsIgnoredBy(VirtualMachine other) =>
         !IsRejected(other)
+        && !owner.Machine.GetsIcmpForTcpTo(other)
         && (
             other.IsRunning
                 ? other.Process.LacksDescriptors
@@ -194,6 +199,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
                 .Count()
                 is > 0
                     and var count
+            && !owner.Machine.GetsIcmpForTcpTo(Other.Owner.Machine)
             && DelayTo(Other!.Owner.Machine, _bytesUnderWay) is { } delay
         )
         {

@@ -10,6 +10,9 @@ internal sealed class VirtualStream
     private const int BufferBytes = 256 << 10;
     private const double RetrySeconds = 0.2;
 
+    // How long an operating system repeats the end of a connection.
+    private const double LingerSeconds = 60;
+
     private static readonly StreamSettings Limits = new();
 
     private readonly VirtualProcess _sender;
@@ -26,7 +29,7 @@ internal sealed class VirtualStream
         _sender = sender;
         Connection = new StreamConnection(Limits, isIncoming: false, default)
         {
-            IsForTrial = use.IsForTrial,
+            DedicatedTo = use.DedicatedTo,
             IsNarrow = use.IsNarrow,
         };
         Back = new VirtualStream(receiver, this);
@@ -89,6 +92,38 @@ internal sealed class VirtualStream
     {
         Connection.Close();
         Back.Connection.Close();
+    }
+
+    /// <summary>Closes the sender's end. If the receiver watches the sender over this connection, it learns of the end after the last frame.</summary>
+    public void End()
+    {
+        var isWatched = Back.Connection is { DedicatedTo: StreamPurpose.Watch, IsClosed: false };
+        Close();
+
+        if (isWatched)
+        {
+            TellEnd(until: Cluster.Ticks + TicksOf(LingerSeconds));
+        }
+    }
+
+    private void TellEnd(long until)
+    {
+        if (
+            Machine.Reaches(Receiver.Machine)
+            && Cluster.Network.SendOverStream(Machine.Number, Receiver.Machine.Number, 0, false)
+                is { IsValueSome: true } delay
+        )
+        {
+            Cluster.At(Math.Max(_arrivesAt, Cluster.Ticks + delay.Value), () =>
+                Receiver.Call(now =>
+                    Receiver.Member.Request(now, () => Receiver.Member.Paths.Watch.OnEnded(Back.Connection))
+                )
+            );
+        }
+        else if (Cluster.Ticks < until)
+        {
+            Cluster.After(1, () => TellEnd(until));
+        }
     }
 
     private bool Fits(Frame frame) =>
@@ -154,10 +189,13 @@ internal sealed class VirtualStream
 
     private void Break()
     {
-        Close();
+        End();
 
         foreach (
-            var to in DropUnwritten().Where(_ => !Connection.IsForTrial).Select(frame => frame.To).Distinct()
+            var to in DropUnwritten()
+                .Where(_ => Connection.DedicatedTo is null)
+                .Select(frame => frame.To)
+                .Distinct()
         )
         {
             _sender.Transport.Fail(to, seconds: 0);

@@ -15,6 +15,12 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     /// <summary>The bytes that the process has sent, with the headers of one packet for each datagram and each frame.</summary>
     public long BytesSent { get; private set; }
 
+    /// <summary>The open connections of the watches on and of this process.</summary>
+    public int OpenWatches =>
+        _streams.Keys.Count(connection => connection is { IsKept: true, IsClosed: false });
+
+    public IEnumerable<StreamConnection> Incoming => _streams.Keys.Where(connection => connection.IsIncoming);
+
     private VirtualMachine Machine => process.Machine;
     private HostedMember Member => process.Member;
     private Network Network => cluster.Network;
@@ -25,7 +31,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         BytesSent += bytes.Length + VirtualLink.DatagramHeaders;
 
         var port = to.EndPoint;
-        var checks = _checks.FindAll(check => check.Waiting.Contains(port));
+        var checks = _checks.FindAll(check => check.Port.Equals(port));
 
         foreach (
             var receiver in Route(port, isNewFlow ? PacketChannel.Datagram : null)
@@ -37,7 +43,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             // A check of the port asks again just before each datagram. The check and the datagram take the same path, so they keep their order.
             void Deliver()
             {
-                checks.ForEach(check => Answer(check, port, receiver));
+                checks.ForEach(check => Answer(check, receiver));
                 Arrive(
                     receiver,
                     bytes,
@@ -68,15 +74,19 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
                 to,
                 use,
                 seconds: 2,
-                isDial ? new(to, use.Purpose, IsRefusal: false, "no answer within 2 s") : null
+                isDial ? new(to, use.Purpose, DialEnd.Ignored, "no answer within 2 s") : null
             );
+        }
+        else if (Machine.GetsIcmpForTcpTo(receiver!))
+        {
+            Fail(to, use, seconds: 0.001, new(to, use.Purpose, DialEnd.Rejected, "rejected by a firewall"));
         }
         else if (
             receiver is not { IsRunning: true, Options.Streams: true, RejectsTcp: false }
             || Machine.RejectsTcp
         )
         {
-            Fail(to, use, seconds: 0.001, new(to, use.Purpose, IsRefusal: true, "Connection refused"));
+            Fail(to, use, seconds: 0.001, new(to, use.Purpose, DialEnd.Refused, "Connection refused"));
         }
         else
         {
@@ -97,14 +107,30 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
 
     public void Close(StreamConnection connection)
     {
+        _streams.GetValueOrDefault(connection)?.End();
         connection.Close();
-        _streams.GetValueOrDefault(connection)?.Close();
     }
 
-    /// <summary>Does what <see cref="ClosedPorts"/> does with real sockets, and gives the same results.</summary>
-    public void CheckPorts(CheckPortsClosed errand, Action<object> ended)
+    /// <summary>Ends the connections of the watches on and of this process, as the operating system or a proxy does.</summary>
+    public void EndWatches()
     {
-        var check = new PortCheck([.. errand.EndPoints], ended);
+        foreach (var stream in _streams.Values.ToList())
+        {
+            if (stream.Back.Connection.DedicatedTo == StreamPurpose.Watch)
+            {
+                stream.End();
+            }
+            else if (stream.Connection.DedicatedTo == StreamPurpose.Watch)
+            {
+                stream.Back.End();
+            }
+        }
+    }
+
+    /// <summary>Does what <see cref="UdpPortCheck"/> does with a real socket, and gives the same results.</summary>
+    public void CheckUdp(CheckUdpPort errand, Action<object> ended)
+    {
+        var check = new PortCheck(errand.EndPoint, ended);
         _checks.Insert(0, check);
 
         if (Machine is { RejectsUdp: true, HasOwnFirewall: true })
@@ -113,22 +139,49 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             return;
         }
 
-        if (process.LacksDescriptors || check.Waiting.Count == 0)
+        if (process.LacksDescriptors)
         {
-            End(check, check.Waiting.Count == 0);
+            End(check, false);
             return;
         }
 
-        cluster.After(CheckPortsClosed.AnswerTimeout.TotalSeconds, () => End(check, false));
+        cluster.After(CheckUdpPort.AnswerTimeout.TotalSeconds, () => End(check, false));
 
-        foreach (var port in check.Waiting)
+        if (Route(check.Port, PacketChannel.Datagram).FirstOrDefault() is { } other)
         {
-            if (Route(port, PacketChannel.Datagram).FirstOrDefault() is { } other)
-            {
-                Carry(Machine, other, () => Answer(check, port, other));
-            }
+            Carry(Machine, other, () => Answer(check, other));
         }
     }
+
+    /// <summary>Does what <see cref="TcpPortCheck"/> does with a real socket, and gives the same results.</summary>
+    public void CheckTcp(CheckTcpPort errand, Action<DialEnd> ended)
+    {
+        if (process.LacksDescriptors || !Machine.HasRoute)
+        {
+            cluster.After(0.001, () => ended(DialEnd.Failed));
+        }
+        else if (
+            Route(errand.EndPoint, PacketChannel.Stream).FirstOrDefault() is { } other
+            && Network.HasStreams
+            && AnswerToDial(other) is not DialEnd.Ignored and var end
+            && Network.SendOverStream(Machine.Number, other.Number, 0, true) is { IsValueSome: true } delay
+            && delay.Value < errand.Timeout.Ticks
+        )
+        {
+            cluster.At(cluster.Ticks + Math.Max(delay.Value, TicksOf(0.001)), () => ended(end));
+        }
+        else
+        {
+            cluster.After(errand.Timeout.TotalSeconds, () => ended(DialEnd.Ignored));
+        }
+    }
+
+    private DialEnd AnswerToDial(VirtualMachine other) =>
+        Machine.GetsIcmpForTcpTo(other) ? DialEnd.Rejected
+        : Machine.RejectsTcp || other.RejectsTcp ? DialEnd.Refused
+        : other.HasSidecar || other is { IsRunning: true, Options.Streams: true } ? DialEnd.Connected
+        : other.HidesClosedPorts ? DialEnd.Ignored
+        : DialEnd.Refused;
 
     /// <summary>The machines that get a packet. An open connection through the balancer stays at its machine.</summary>
     /// <param name="flow">The protocol of a packet that does not come from the member's UDP port.</param>
@@ -152,19 +205,11 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     }
 
     /// <summary>The empty datagram of a check has arrived at a machine.</summary>
-    private void Answer(PortCheck check, IPEndPoint port, VirtualMachine other)
+    private void Answer(PortCheck check, VirtualMachine other)
     {
         if (RejectsUdp(other) || other.RejectsNewFlows || ReportsClosedPort(other))
         {
-            Carry(other, Machine, Closed);
-        }
-
-        void Closed()
-        {
-            if (check.Waiting.Remove(port) && check.Waiting.Count == 0)
-            {
-                End(check, true);
-            }
+            Carry(other, Machine, () => End(check, true));
         }
     }
 
@@ -210,7 +255,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     /// <summary>The frames for one address wait for the same dial, which fails once.</summary>
     private void Fail(NodeIdentity to, StreamUse use, double seconds, DialFailure? dial)
     {
-        if (use.IsForTrial)
+        if (use.DedicatedTo is not null)
         {
             return;
         }
@@ -218,9 +263,9 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         if (dial is not null && _failing.GetValueOrDefault(to.EndPoint) is var pending)
         {
             _failing[to.EndPoint] =
-                pending?.Purpose <= dial.Purpose && pending.IsRefusal == dial.IsRefusal ? pending : dial;
+                pending?.Purpose <= dial.Purpose && pending.End == dial.End ? pending : dial;
 
-            if (pending?.IsRefusal != dial.IsRefusal)
+            if (pending?.End != dial.End)
             {
                 cluster.After(seconds, () => process.Call(now => Member.Request(now, Report)));
             }
@@ -244,7 +289,11 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     private bool IsSilent(VirtualMachine other, bool isOpening) =>
         Machine.IsUnplugged
         || other.IsUnplugged
-        || other is { IsRunning: false, HidesClosedPorts: true }
+        || (
+            Machine.GetsIcmpForTcpTo(other)
+                ? !isOpening
+                : other is { IsRunning: false, HidesClosedPorts: true }
+        )
         || (
             isOpening
             && (process.LacksDescriptors || other is { IsRunning: true, Process.LacksDescriptors: true })
@@ -253,7 +302,7 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     private VirtualStream StreamTo(VirtualProcess peer, IPEndPoint at, StreamUse use)
     {
         if (
-            !use.IsForTrial
+            use.DedicatedTo is null
             && _opened.GetValueOrDefault((peer, at, use.IsNarrow)) is { Connection.IsClosed: false } open
         )
         {
@@ -263,8 +312,8 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         var stream = new VirtualStream(process, peer, use);
         _streams[stream.Connection] = stream;
         peer.Transport._streams[stream.Back.Connection] = stream.Back;
-        return use.IsForTrial ? stream : _opened[(peer, at, use.IsNarrow)] = stream;
+        return use.DedicatedTo is not null ? stream : _opened[(peer, at, use.IsNarrow)] = stream;
     }
 
-    private sealed record PortCheck(HashSet<IPEndPoint> Waiting, Action<object> Ended);
+    private sealed record PortCheck(IPEndPoint Port, Action<object> Ended);
 }

@@ -43,9 +43,10 @@ public sealed class ParserFuzzTests
             AppliedSchedule.Parse(Text(bytes))?.ToString()
         ),
         ["schedule"] = (
-            [Utf8("5m"), Utf8("H 3 * * MON#2"), Utf8("*/20 1-5 3 ? JAN 2"), Utf8("@daily")],
+            [Utf8("5m"), Utf8("H 3 * * MON#2"), Utf8("*/20 1-5 3 ? JAN TUE *"), Utf8("@daily")],
             ReadSchedule
         ),
+        ["origin"] = ([Utf8($"{new Origin(1, [new(2, 3, 4, 5)])}")], bytes => Origin.Parse(Text(bytes))),
         ["list of jobs"] = ([Unpack(ValidInputs.Packed.List!)], bytes =>
             (ValidInputs.Packed with { List = Pack(bytes) }).ReadList()
         ),

@@ -69,6 +69,24 @@ public sealed class TestClockTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "Slow")]
+    public async Task R22_17_The_survivor_of_two_leads_after_a_lost_machine_but_not_after_a_split()
+    {
+        var hosts = await FormAsync(2, swim => swim.AddClusterLeader("leader"));
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(20), Deadline.Token);
+        var (leader, other) = LeaderOf(hosts[0]).IsLeader ? (hosts[0], hosts[1]) : (hosts[1], hosts[0]);
+        var leading = LeaderOf(other).WaitForLeadershipAsync(Deadline.Token);
+
+        await SplitAsync(leader);
+        await _cluster.AdvanceAsync(2.5 * Minute, Deadline.Token);
+        Assert.False(leading.IsCompleted);
+
+        await _cluster.CrashAsync(leader.Services, Deadline.Token);
+        using var leadership = await _cluster.AdvanceUntilAsync(leading, Minute, Deadline.Token);
+        Assert.True(LeaderOf(other).IsLeader);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_wait_of_the_application_gets_its_time_too_and_its_exception_is_passed_on()
     {
         await FormAsync(1);
@@ -202,6 +220,18 @@ public sealed class TestClockTests : IAsyncLifetime
         Assert.Single(hosts[0].Cluster.Members);
     }
 
+    [Fact]
+    public async Task R14_13_A_crashed_host_is_down_a_tenth_of_a_second_later()
+    {
+        var hosts = await FormAsync(3);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
+
+        await _cluster.CrashAsync(hosts[2].Services, Deadline.Token);
+        await _cluster.AdvanceAsync(TimeSpan.FromSeconds(0.1), Deadline.Token);
+
+        Assert.All(hosts[..2], host => Assert.Single(host.Cluster.Members));
+    }
+
     /// <summary>The test plays several crashes, because timers that ring in one step may also happen to run in the right order.</summary>
     [Fact]
     [Trait("Tier", "Slow")]
@@ -209,12 +239,14 @@ public sealed class TestClockTests : IAsyncLifetime
     {
         for (var round = 0; round < 12; round++)
         {
-            var hosts = await FormAsync(3, swim =>
-                swim.Configure(options => options.FastCrashDetection = true)
-            );
+            var hosts = await FormAsync(3);
             await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
 
+            // The split hides the crash from the watcher, so a probe must find it.
+            _cluster.Split([hosts[2].Services]);
             await _cluster.CrashAsync(hosts[2].Services, Deadline.Token);
+            await _cluster.AdvanceAsync(TimeSpan.FromSeconds(0.05), Deadline.Token);
+            _cluster.Heal();
             await _cluster.WaitUntilFormedAsync(Deadline.Token);
 
             var evidence = hosts[..2].SelectMany(host => host.Cluster.Evidence).ToLookup(piece => piece.Kind);

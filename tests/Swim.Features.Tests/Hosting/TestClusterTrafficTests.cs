@@ -87,21 +87,22 @@ public sealed class TestClusterTrafficTests : IDisposable
     public async Task A_member_that_has_ended_refuses_without_the_system()
     {
         DialFailure? failure = null;
-        IPEndPoint[] port = [_other.Identity.EndPoint];
+        var port = _other.Identity.EndPoint;
         _one.Streams.DialFailed = failed => failure = failed;
-        Assert.Null(_one.Network.ArePortsClosed(port));
+        Assert.Null(_one.Network.IsPortClosed(port));
         _other.Network.End();
 
         Run(_one.Streams.Run);
         _one.Streams.Send(_other.Identity, [1], answer: null);
 
         await Deadline.UntilAsync(() => _one.Streams.TryTakeFailure(out _), () => "the frame fails");
-        Assert.True(failure?.IsRefusal);
-        Assert.True(_one.Network.ArePortsClosed(port));
+        Assert.Equal(DialEnd.Refused, failure?.End);
+        Assert.Equal(DialEnd.Refused, _one.Network.EndOfDial(port));
+        Assert.True(_one.Network.IsPortClosed(port));
 
         // The operating system may give the port of the ended member to the next member.
-        _traffic.Add(port[0]);
-        Assert.Null(_one.Network.ArePortsClosed(port));
+        _traffic.Add(port);
+        Assert.Null(_one.Network.IsPortClosed(port));
     }
 
     private static void Run(Action work) => _ = Task.Factory.StartNew(work, TaskCreationOptions.LongRunning);

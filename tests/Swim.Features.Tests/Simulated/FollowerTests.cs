@@ -55,6 +55,7 @@ public sealed class FollowerTests
         Assert.False(changed.HasChanged);
         all[1].Tag(Shop, ("draining", "true"));
         all[2].Stop();
+        all[3].IsUnplugged = true;
         all[3].Crash();
         _cluster.Within(6, () => table.Find("shop").Members.Count(one => one.IsSuspected) == 1);
         _cluster.Run(30);

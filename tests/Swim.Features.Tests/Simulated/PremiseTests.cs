@@ -18,13 +18,18 @@ public sealed class PremiseTests
     [Fact]
     public void The_manual_gives_each_guarantee_the_premises_of_its_checker()
     {
-        var lines = RepositoryFiles.Read("docs/guarantees.md").Split('\n');
         var plain = Scenario.Of(1) with { HasWitness = false };
 
         foreach (var guarantee in Guarantee.All)
         {
-            var cells = Assert.Single(lines, line => line.Contains($"| {guarantee.Sentence}")).Split('|')[
-                3..6
+            var usual = Assert.Single(CellsOf(guarantee, "docs/guarantees.md"));
+
+            // The pages of the witness and of the strict mode list only the guarantees whose premises differ.
+            string[] cells =
+            [
+                usual,
+                CellsOf(guarantee, "docs/witness.md").SingleOrDefault(usual),
+                CellsOf(guarantee, "docs/job-options.md").SingleOrDefault(usual),
             ];
             Premise[] needs =
             [
@@ -37,6 +42,11 @@ public sealed class PremiseTests
                 cells.Select(cell => string.Concat(cell.Where(char.IsDigit)))
             );
         }
+
+        static IEnumerable<string> CellsOf(Guarantee guarantee, string page) =>
+            from line in RepositoryFiles.Read(page).Split('\n')
+            where line.Contains($"| {guarantee.Sentence}")
+            select line.Split('|')[3];
 
         static string NumbersOf(Premise premises) =>
             string.Concat(Enumerable.Range(1, 6).Where(number => (premises & ByNumber[number - 1]) != None));

@@ -27,4 +27,9 @@ public sealed class StrictCacheSimulationTests() : SimulationTests(Simulator, Fi
     [Fact]
     [Trait("Tier", "Slow")]
     public void A_strict_cache_keeps_its_bound_under_faults() => Simulator.Play(1, 12);
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R21_5_A_removal_waits_for_an_instance_that_is_Down_and_has_not_vanished_yet() =>
+        Assert.Null(Simulator.Try(Scenario.Of(RunKind.SingleFault, 923953191).With([1])).Failure);
 }

@@ -89,7 +89,7 @@ public sealed class OwnThreadTests : NodeTests
         using var pool = new StarvedPool();
         object? result = null;
 
-        loop.Begin(new CheckPortsClosed([(IPEndPoint)reserved.LocalEndPoint!]), ended => result = ended);
+        loop.Begin(new CheckUdpPort((IPEndPoint)reserved.LocalEndPoint!), ended => result = ended);
 
         pool.Until(() => Volatile.Read(ref result) is true, "checked");
     }

@@ -66,7 +66,11 @@ internal sealed class TracedChannelWorkload : Workload
         machine.Options = machine.Options with
         {
             Config = SwimConfig.Lan() with { RemoveDownAfter = TimeSpan.FromSeconds(forgets ? 8 : 86_400) },
-            Messaging = machine.Options.Messaging with { BufferBytes = BufferBytes },
+            Messaging = machine.Options.Messaging with
+            {
+                BufferBytes = BufferBytes,
+                SkipSlowSubscribers = [TracedEnd.Name],
+            },
         };
     }
 

@@ -84,8 +84,11 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         await brief.RegisterAsync(own, Deadline.Token);
         await Deadline.UntilAsync(() => Read().IsExpired, () => "the row expires");
 
+        await lasting.RemoveExpiredAsync(own.Cluster, TimeSpan.FromHours(1), Deadline.Token);
+        Assert.True(Read().IsExpired);
+
         await lasting.RegisterAsync(own, Deadline.Token);
-        await lasting.RemoveExpiredAsync(own.Cluster, Deadline.Token);
+        await lasting.RemoveExpiredAsync(own.Cluster, TimeSpan.Zero, Deadline.Token);
         Assert.Equal(new SeedRow("[::1]:7946", "a", IsExpired: false), Read());
 
         SeedRow Read() =>
@@ -103,6 +106,10 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         var rows = await database.ReadAsync(["swim"], Deadline.Token);
         Assert.Equal(SeedStatements.MaxRows, rows.Count);
         Assert.Equal("latest", rows[0].Machine);
+
+        // The limit must not make a known instance seem gone.
+        rows = await database.ReadAsync(["swim"], Deadline.Token, new IPEndPoint(IPAddress.Loopback, 2));
+        Assert.Equal(["127.0.0.1:2", "127.0.0.1:1"], rows.Take(2).Select(row => row.Address));
     }
 
     [Fact]
@@ -111,7 +118,15 @@ public abstract class DatabaseSeedCases : IAsyncDisposable
         using var crashed = new RawPeer();
         Execute(DocumentedTable());
         Execute($"INSERT INTO {Table} VALUES ('swim', '{crashed.EndPoint}', '{Environment.MachineName}', 1)");
-        var host = await StartAsync();
+        var options = new DatabaseSeedOptions();
+        Quicken(options);
+        var host = await StartAsync(add: swim =>
+            swim.AddSeeds(_ => new DatabaseSeedProvider(
+                Source,
+                options,
+                recoveryTime: TimeSpan.FromSeconds(0.5)
+            ))
+        );
         await host.Cluster.WaitWhileJoiningAsync(Deadline.Token).Within("it acts alone");
         await UntilListedAsync(host);
     }

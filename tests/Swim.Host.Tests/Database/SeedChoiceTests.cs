@@ -10,8 +10,11 @@ public sealed class SeedChoiceTests
         "a"
     );
     private static readonly SeedRow Other = new("10.0.0.2:7946", "b", IsExpired: false);
+    private static readonly SeedRow Expired = Other with { IsExpired = true };
 
-    private readonly SeedChoice _choice = new(renewPeriod: TimeSpan.FromSeconds(10));
+    private readonly SeedChoice _choice = new(
+        DatabaseSeedProvider.RecoveryTimeOf(SeedDatabaseKind.SqlServer, TimeSpan.FromSeconds(10))
+    );
 
     [Fact]
     public void The_first_instance_waits_for_those_that_start_with_it()
@@ -31,18 +34,76 @@ public sealed class SeedChoiceTests
         Assert.Null(Choose(Own, 0));
         _choice.Failed();
         Assert.Null(Choose(Own, 100));
-        Assert.Null(Choose(Own, 111));
-        Assert.NotNull(Choose(Own, 111.5));
+        Assert.Equal(188.5, SecondsOfChoice(from: 100));
     }
 
     [Fact]
     public void An_expired_row_is_no_seed_but_may_be_renewed_soon()
     {
-        var expired = Other with { IsExpired = true };
-        Assert.Null(Choose(Own, 0, expired));
-        Assert.Null(Choose(Own, 11, expired));
-        Assert.Equal("10.0.0.1:7946", Choose(Own, 11.5, expired));
+        // A hanging login, SqlClient's blocking period and the wait for the next round can follow each other.
+        Assert.InRange(SecondsOfChoice(from: 0, Expired), 15 + 60 + 10.5, 90);
+        Assert.Equal("10.0.0.1:7946", Assert.Single(_choice.Chosen).ToString());
     }
+
+    [Fact]
+    public void A_new_member_hides_its_row_while_it_waits()
+    {
+        _choice.Preview(Own, [Expired]);
+        Assert.True(_choice.HidesOwnRow);
+        Assert.Null(Choose(Own, 0, Expired));
+        Assert.True(_choice.HidesOwnRow);
+
+        Assert.Null(Choose(Own, 30, Other));
+        Assert.False(_choice.HidesOwnRow);
+        Assert.Equal("10.0.0.1:7946 10.0.0.2:7946", Choose(Own, 30.5, Other));
+    }
+
+    [Fact]
+    public void The_expired_row_of_its_own_earlier_process_is_no_sign_of_an_outage()
+    {
+        _choice.Preview(Own, [new("10.0.0.1:7946", "a", IsExpired: true)]);
+        Assert.Equal(1.5, SecondsOfChoice(from: 0));
+    }
+
+    [Fact]
+    public void An_expired_row_beside_a_running_instance_delays_nothing()
+    {
+        SeedRow[] rows = [Other, new("10.0.0.3:7946", "c", IsExpired: true)];
+        _choice.Preview(Own, rows);
+        Assert.Equal(0, SecondsOfChoice(from: 0, rows));
+        Assert.False(_choice.HasRecovered(TimeSpan.FromSeconds(85)));
+    }
+
+    [Fact]
+    public void After_a_failure_a_list_that_lacks_a_former_seed_is_withheld()
+    {
+        Choose(Own, 0, Other);
+        _choice.Failed();
+        Assert.Null(Choose(Own, 100, Expired));
+        Assert.True(_choice is { AwaitsRenewals: true, HidesOwnRow: false });
+        Assert.NotNull(Choose(Own, 110, Other));
+
+        _choice.Failed();
+        Assert.Equal(286.5, SecondsOfChoice(from: 200));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.2:7946", "b", false)]
+    [InlineData("10.0.0.1:7946", "?", false)]
+    [InlineData("10.0.0.1:7946", "a", true)]
+    public void A_member_that_cannot_read_back_its_row_fails(
+        string address,
+        string machine,
+        bool isExpired
+    ) =>
+        Assert.Contains(
+            "cannot read back",
+            Assert
+                .Throws<InvalidOperationException>(() =>
+                    _choice.Choose(Own, [new(address, machine, isExpired)], TimeSpan.Zero)
+                )
+                .Message
+        );
 
     [Theory]
     [InlineData("")]
@@ -68,8 +129,20 @@ public sealed class SeedChoiceTests
         Assert.Null(_choice.Misconfiguration);
     }
 
+    /// <summary>Reads these rows twice a second, and returns the time of the first choice.</summary>
+    private double SecondsOfChoice(double from, params SeedRow[] rows) =>
+        Enumerable
+            .Range(0, 1000)
+            .Select(round => from + (round / 2.0))
+            .First(seconds => Choose(Own, seconds, rows) is not null);
+
     private string? Choose(SeedRegistration own, double seconds, params SeedRow[] rows) =>
-        _choice.Choose(own, rows, TimeSpan.FromSeconds(seconds)) is { } seeds
+        _choice.Choose(
+            own,
+            [new($"{own.EndPoint}", own.Machine, _choice.HidesOwnRow), .. rows],
+            TimeSpan.FromSeconds(seconds)
+        )
+            is { } seeds
             ? string.Join(' ', seeds)
             : null;
 }

@@ -154,6 +154,67 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    public async Task Instances_that_start_after_an_outage_wait_for_the_running_one_and_keep_its_row()
+    {
+        Execute(DocumentedTable());
+        Execute($"INSERT INTO {Table} VALUES ('swim', '127.0.0.1:1', '{Environment.MachineName}', 1)");
+        var source = new Switchable(Source.CreateConnection);
+        var first = await StartProviderAsync(source);
+        Assert.Contains("to renew their rows", (await FailureOfAsync(first)).Message);
+        var second = await StartProviderAsync(source);
+        Assert.Contains("to renew their rows", (await FailureOfAsync(second)).Message);
+
+        // Another valid row ends the wait, but the expired row remains for the instances that start later.
+        Execute(
+            $"INSERT INTO {Table} VALUES ('swim', '127.0.0.1:2', '{Environment.MachineName}', {long.MaxValue / 2})"
+        );
+        await Deadline.UntilAsync(() => HasList(first) && HasList(second), () => "both have seeds");
+        var openings = source.Openings;
+        await Deadline.UntilAsync(() => source.Openings > openings + 8, () => "another round has ended");
+        var rows = await new SeedDatabase(Source, new() { TableName = Table }).ReadAsync(
+            ["swim"],
+            Deadline.Token
+        );
+        Assert.Contains(rows, row => row.Address == "127.0.0.1:1");
+    }
+
+    [Fact]
+    public async Task A_table_that_changes_the_cluster_name_is_a_failure_of_the_provider()
+    {
+        Execute(DocumentedTable());
+        Execute(
+            $"CREATE TRIGGER code_page AFTER INSERT ON {Table} BEGIN UPDATE OR REPLACE {Table} SET cluster_name = '????'; END"
+        );
+
+        var failure = await FailureOfAsync(await StartProviderAsync(Source));
+
+        Assert.Contains("character set", failure.InnerException!.Message);
+    }
+
+    [Fact]
+    public async Task An_old_list_is_not_provided_while_the_driver_hangs()
+    {
+        using var release = new ManualResetEventSlim();
+        var (source, clock) = (
+            new Switchable(Source.CreateConnection) { Gate = release },
+            new JumpingClock()
+        );
+        Execute(DocumentedTable());
+        Execute(
+            $"INSERT INTO {Table} VALUES ('swim', '127.0.0.1:2', '{Environment.MachineName}', {long.MaxValue / 2})"
+        );
+        var provider = await StartProviderAsync(source, clock);
+        await provider.GetSeedsAsync(Deadline.Token);
+        source.IsDown = true;
+        await Deadline.UntilAsync(() => source.Refusals > 0, () => "the driver hangs");
+
+        clock.Jump = TimeSpan.FromMinutes(1);
+
+        Assert.Contains("recently", (await FailureOfAsync(provider)).Message);
+        release.Set();
+    }
+
+    [Fact]
     public async Task A_database_that_hangs_holds_up_neither_the_start_nor_the_stop()
     {
         using var release = new ManualResetEventSlim();
@@ -220,6 +281,36 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
         Assert
             .Throws<ArgumentException>(() => new ServiceCollection().AddSwim().AddDatabaseSeeds(configure))
             .Message;
+
+    private static Task<InvalidOperationException> FailureOfAsync(DatabaseSeedProvider provider) =>
+        Assert.ThrowsAsync<InvalidOperationException>(() => provider.GetSeedsAsync(Deadline.Token).AsTask());
+
+    private static bool HasList(DatabaseSeedProvider provider) =>
+        provider.GetSeedsAsync(Deadline.Token).AsTask().IsCompletedSuccessfully;
+
+    /// <summary>Starts a host whose provider would wait a day for the renewals after an outage.</summary>
+    private async Task<DatabaseSeedProvider> StartProviderAsync(
+        DbDataSource source,
+        TimeProvider? clock = null
+    )
+    {
+        var options = new DatabaseSeedOptions();
+        Quicken(options);
+        DatabaseSeedProvider? provider = null;
+        await StartAsync(add: swim =>
+            swim.AddSeeds(_ => provider = new(source, options, recoveryTime: TimeSpan.FromDays(1)))
+                .Services.AddSingleton(clock ?? TimeProvider.System)
+        );
+        return provider!;
+    }
+
+    private sealed class JumpingClock : TimeProvider
+    {
+        public TimeSpan Jump { get; set; }
+
+        public override long GetTimestamp() =>
+            base.GetTimestamp() + (long)(Jump.TotalSeconds * TimestampFrequency);
+    }
 
     private sealed class WrappedConnection : SqliteConnection;
 

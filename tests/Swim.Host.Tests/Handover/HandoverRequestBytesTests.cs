@@ -87,7 +87,9 @@ public sealed class HandoverRequestBytesTests
         GoldenBytes.AssertEqual("02 00 04030201 14", request.Content);
         Assert.Equal([leave], request.Records);
         GoldenBytes.AssertEqual("02 02 04030201", reply.Content);
-        Assert.Equal(20, _peer.Parts.Handovers.RecentLeaves.PeriodsLeft(leave));
+
+        // The peer passes the leave on, so its clock advances, and the first of the periods is no longer whole.
+        Assert.Equal(19, _peer.Parts.Handovers.RecentLeaves.PeriodsLeft(leave));
     }
 
     [Fact]

@@ -65,12 +65,13 @@ public sealed class HealthCheckTests
         await host.StartAsync(Deadline.Token);
 
         var text = (await host.Cluster.HintAsync(SwimHintKind.NoAnswer)).Text;
+        var wait = (await host.Cluster.HintAsync(SwimHintKind.NotAdmitted)).Text;
         var report = await IsAsync(
             host,
-            HealthStatus.Degraded,
-            $"no seed has let this member in yet. {text}"
+            HealthStatus.Unhealthy,
+            $"not admitted to a cluster yet. {text} {wait}"
         );
-        Assert.Equal([text], Assert.IsType<string[]>(report.Data["hints"]));
+        Assert.Equal([text, wait], Assert.IsType<string[]>(report.Data["hints"]).Order());
         await host.StopAsync(Deadline.Token);
     }
 

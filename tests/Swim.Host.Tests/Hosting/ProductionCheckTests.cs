@@ -43,8 +43,7 @@ public sealed partial class ProductionCheckTests
             .GetProperties(BindingFlags.Public | BindingFlags.Static)
             .Where(property => property.PropertyType == typeof(ProductionCheck))
             .Select(property => ((ProductionCheck)property.GetValue(null)!).Id);
-        var rows = RowOfCheck()
-            .Matches(RepositoryFiles.Section("docs/production.md", "The production checks"));
+        var rows = RowOfCheck().Matches(RepositoryFiles.Section("docs/production-checks.md", "The checks"));
 
         Assert.Equal(ids.Order(), ProductionCheck.Ids.Order());
         Assert.Equal(ids.Order(), rows.Select(row => row.Groups[1].Value).Order());

@@ -49,7 +49,12 @@ public sealed class SettingsSchemaTests
             }
 
             // Setting Encryption explicitly, even to its default, requires keys. So an editor must not propose that default.
-            if (initial is string or ValueType && name != nameof(SwimOptions.Encryption))
+            // An infinite time stands for a setting that is left out.
+            if (
+                initial is string or ValueType
+                && name != nameof(SwimOptions.Encryption)
+                && !Timeout.InfiniteTimeSpan.Equals(initial)
+            )
             {
                 var json = $$"""{ "{{name}}": {{setting["default"]?.ToJsonString() ?? "[1]"}} }""";
                 Assert.True(IsValid(json), $"{name} needs a valid default");

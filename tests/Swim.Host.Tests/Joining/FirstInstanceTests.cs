@@ -13,8 +13,8 @@ public sealed class FirstInstanceTests
         using var silent = new RawPeer();
         using var reserved = ClosedPort.Reserve();
         var closed = (IPEndPoint)reserved.LocalEndPoint!;
-        Assert.True(await PortCheck.AreAllClosedAsync(closed));
-        Assert.False(await PortCheck.AreAllClosedAsync(closed, silent.EndPoint));
+        Assert.True(await PortCheck.IsClosedAsync(closed));
+        Assert.False(await PortCheck.IsClosedAsync(silent.EndPoint));
     }
 
     [Fact]

@@ -5,7 +5,7 @@ namespace Swim.Host.Tests;
 /// <summary>The stages of a member's life and their transitions, without a member.</summary>
 public sealed class LifeTests
 {
-    private static readonly Life Seeking = Life.AtStart(seeks: true, syncs: true);
+    private static readonly Life Seeking = Life.AtStart(seeks: true, syncs: true, Admission.Waiting);
 
     [Theory]
     [InlineData("Seeking", "Alone Fetching Ready Down Left Stopped")]
@@ -62,7 +62,7 @@ public sealed class LifeTests
     [Fact]
     public void A_member_without_seeds_has_joined_at_its_start()
     {
-        var life = Life.AtStart(seeks: false, syncs: true);
+        var life = Life.AtStart(seeks: false, syncs: true, Admission.Admitted);
 
         Assert.Equal((LifeStage.Alone, false, true), (life.Stage, life.HoldsWrites, life.HasJoined));
     }

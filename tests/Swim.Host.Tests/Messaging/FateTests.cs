@@ -7,6 +7,7 @@ public sealed class FateTests : NodeTests
 {
     [Theory]
     [InlineData(SocketError.ConnectionRefused, "Refused")]
+    [InlineData(SocketError.AccessDenied, "Rejected")]
     [InlineData(SocketError.ConnectionReset, "Reset")]
     [InlineData(SocketError.Shutdown, "Reset")]
     [InlineData(SocketError.HostUnreachable, "Failed")]
@@ -43,7 +44,7 @@ public sealed class FateTests : NodeTests
     public async Task The_check_of_its_port_is_no_refused_packet_at_a_running_member()
     {
         var node = Cluster.Start();
-        Assert.False(await PortCheck.AreAllClosedAsync(node.LocalEndPoint));
+        Assert.False(await PortCheck.IsClosedAsync(node.LocalEndPoint));
 
         // Datagrams are handled in order, so the check has been handled when another member's packet has.
         var other = Cluster.Start(node);

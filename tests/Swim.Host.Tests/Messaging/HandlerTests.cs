@@ -224,6 +224,9 @@ public sealed class HandlerTests : IAsyncDisposable
         var host = Create(swim =>
             swim.Configure(options => options.LeaveTimeout = TimeSpan.FromMilliseconds(100))
                 .AddMessageHandler("work", HangAsync)
+                .Services.Configure<HostOptions>(options =>
+                    options.ShutdownTimeout = TimeSpan.FromSeconds(0.5)
+                )
         );
         var publishes = Enumerable
             .Range(0, 3)
@@ -234,6 +237,89 @@ public sealed class HandlerTests : IAsyncDisposable
 
         await host.StopAsync(Deadline.Token);
         Assert.Contains("(2 were left)", (await _log.UntilAsync(97, 1, "the loss is logged"))[0].Message);
+
+        async ValueTask HangAsync(IServiceProvider services, SwimMessage message, CancellationToken token)
+        {
+            begun.TrySetResult();
+            await new TaskCompletionSource().Task.WaitAsync(token);
+        }
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task R20_8_A_stop_waits_for_a_handler_that_keeps_reading()
+    {
+        var handled = 0;
+        var host = Create(swim =>
+            swim.Configure(options => options.LeaveTimeout = TimeSpan.FromSeconds(1))
+                .AddMessageHandler("work", WorkAsync)
+        );
+        await host.StartAsync(Deadline.Token);
+
+        for (var count = 0; count < 100; count++)
+        {
+            await Messenger(host).PublishAsync("work", "", Deadline.Token);
+        }
+
+        await host.StopAsync(Deadline.Token);
+        Assert.Equal(100, handled);
+
+        async ValueTask WorkAsync(IServiceProvider services, SwimMessage message, CancellationToken token)
+        {
+            await Task.Delay(20, token);
+            handled += message.IsMark ? 0 : 1;
+        }
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task R20_8_A_stop_waits_for_a_handler_that_needs_longer_than_LeaveTimeout_for_each_message()
+    {
+        var handled = 0;
+        var host = Create(swim =>
+            swim.Configure(options => options.LeaveTimeout = TimeSpan.FromMilliseconds(100))
+                .AddMessageHandler("work", WorkAsync)
+        );
+        await host.StartAsync(Deadline.Token);
+
+        for (var count = 0; count < 5; count++)
+        {
+            await Messenger(host).PublishAsync("work", "", Deadline.Token);
+        }
+
+        await host.StopAsync(Deadline.Token);
+        Assert.Equal(5, handled);
+
+        async ValueTask WorkAsync(IServiceProvider services, SwimMessage message, CancellationToken token)
+        {
+            await Task.Delay(message.IsMark ? 0 : 400, token);
+            handled += message.IsMark ? 0 : 1;
+        }
+    }
+
+    [Theory]
+    [InlineData("stops with nothing unread")]
+    [InlineData("is disposed without a stop")]
+    public async Task R20_8_A_handler_that_hangs_costs_only_LeaveTimeout_if_its_service(string how)
+    {
+        var begun = new TaskCompletionSource();
+        var isStopped = how == "stops with nothing unread";
+        var host = Create(swim =>
+            swim.Configure(options => options.LeaveTimeout = TimeSpan.FromMilliseconds(100))
+                .AddMessageHandler("work", HangAsync)
+                .Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromHours(1))
+        );
+        await host.StartAsync(Deadline.Token);
+
+        for (var count = 0; count < (isStopped ? 1 : 3); count++)
+        {
+            await Messenger(host).PublishAsync("work", "", Deadline.Token);
+        }
+
+        await begun.Task.Within("the first is handled");
+        await (isStopped ? host.StopAsync(CancellationToken.None) : host.AbandonAsync()).Within(
+            "the service ends"
+        );
 
         async ValueTask HangAsync(IServiceProvider services, SwimMessage message, CancellationToken token)
         {

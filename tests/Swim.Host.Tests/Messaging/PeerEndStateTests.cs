@@ -17,7 +17,7 @@ public sealed class PeerEndStateTests
         bool? wasReset
     )
     {
-        _signs.ConnectionEnded(Enum.Parse<SocketEnd>(end));
+        _signs.ConnectionEnded(Enum.Parse<SocketEnd>(end), now: 0);
 
         Assert.Equal(wasReset, _signs.Closure?.WasReset);
     }
@@ -53,7 +53,7 @@ public sealed class PeerEndStateTests
         _signs.ConnectionOpened();
         Assert.False(_signs.TryApplyVerdict(earlier, Fate.Ended));
 
-        _signs.ConnectionEnded(SocketEnd.Reset);
+        _signs.ConnectionEnded(SocketEnd.Reset, now: 0);
         Assert.False(_signs.TryApplyVerdict(earlier, Fate.Ended));
         Assert.Equal(Fate.Unknown, _signs.Verdict);
     }
@@ -146,7 +146,7 @@ public sealed class PeerEndStateTests
     private Closure OpenAndReset()
     {
         _signs.ConnectionOpened();
-        _signs.ConnectionEnded(SocketEnd.Reset);
+        _signs.ConnectionEnded(SocketEnd.Reset, now: 0);
         return _signs.Closure!;
     }
 }

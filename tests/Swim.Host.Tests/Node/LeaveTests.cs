@@ -55,7 +55,9 @@ public sealed class LeaveTests : NodeTests
     {
         var node = Cluster.Start(TestCluster.Frozen with { LeaveOnDispose = false });
         await Peer.AnnounceAsync(node);
+        await node.SettleAsync();
+        var sent = node.Statistics.PacketsSent;
         await node.DisposeAsync();
-        Assert.Equal((false, 1), (node.Snapshot.HasLeft, node.Statistics.PacketsSent));
+        Assert.Equal((false, sent), (node.Snapshot.HasLeft, node.Statistics.PacketsSent));
     }
 }

@@ -23,7 +23,9 @@ public sealed class StatisticsTests : NodeTests
     [Fact]
     public async Task What_is_received_sent_and_refused_is_counted()
     {
-        var node = Cluster.Start(TestCluster.Frozen);
+        // Without the watch and the relay of news, the Feed is the only packet that the node sends.
+        var config = TestCluster.Options.Config with { PeriodicGossip = null };
+        var node = Cluster.Start(TestCluster.Frozen with { Config = config, FastCrashDetection = false });
         var announce = Peer.Packet(MessageKind.Announce, node);
         byte[] junk = [1, 2, 3];
         var broken = (byte[])announce.Clone();

@@ -40,6 +40,12 @@ public sealed class MetadataTests : NodeTests
         await first.UpdateTagsAsync(Metadata.Tags(("load", "high")), Deadline.Token);
         var (changed, snapshot) = await events.UntilAsync(SwimEventKind.MetadataChanged);
 
+        // The admission of either member changes its metadata too, and may come first.
+        while (snapshot.GetMetadata(first.Identity).Tags["load"] == "low")
+        {
+            (changed, snapshot) = await events.UntilAsync(SwimEventKind.MetadataChanged);
+        }
+
         Assert.Equal(first.Identity, changed.Identity);
         Assert.False(changed.IsAboutMember || changed.IsAboutLink);
         Assert.Equal("first", snapshot.GetMetadata(changed.Identity).Name);

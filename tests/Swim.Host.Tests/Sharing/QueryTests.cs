@@ -51,6 +51,35 @@ public sealed class QueryTests : NodeTests
     }
 
     [Fact]
+    public async Task The_caller_learns_which_of_the_asked_members_have_not_answered()
+    {
+        var answering = new Dictionary<string, QueryHandler> { ["load"] = (_, _) => new(new byte[] { 7 }) };
+        var asker = Cluster.Start(
+            Metadata.Named("asker", ("role", "worker")) with
+            {
+                QueryHandlers = answering,
+            }
+        );
+        var silent = Cluster.Start(Metadata.Named("silent", ("role", "worker")), asker);
+        var other = Cluster.Start(Metadata.Named("other", ("role", "observer")), asker);
+        await Acquaintance.WaitAsync([asker, silent, other], metadata => metadata.Tags.Count == 1);
+
+        var workers = new MemberFilter { Tags = Metadata.Tags(("role", "worker")) };
+        var load = await asker.CollectAnswersAsync(
+            "load",
+            default,
+            TimeSpan.FromSeconds(1),
+            workers,
+            Deadline.Token
+        );
+        var ping = await asker.CollectAnswersAsync("ping", timeout: Long, cancellationToken: Deadline.Token);
+
+        Assert.Equal(asker.Identity, Assert.Single(load.Answers).Member);
+        Assert.Equal([silent.Identity], load.Unanswered);
+        Assert.Equal((3, 0), (ping.Answers.Count, ping.Unanswered.Count));
+    }
+
+    [Fact]
     public void What_is_out_of_bounds_is_named()
     {
         var node = Cluster.Start();

@@ -89,6 +89,41 @@ public sealed class NodeStreamTests : NodeTests
     }
 
     [Fact]
+    public async Task Members_that_share_an_address_do_not_count_against_its_limit()
+    {
+        using var collected = new Collected("shared");
+        var node = Cluster.Start(TestCluster.Frozen with { MeterFactory = collected, NodeName = "shared" });
+        var ping = RawPacket.Encode(Header(MessageKind.Ping, Peer.Identity, node.Identity));
+        var limit = new StreamSettings().MaxIncomingPerAddress;
+        List<RawStream> open = [];
+
+        try
+        {
+            for (var number = 1; number <= 2 * limit; number++)
+            {
+                open.Add(await RawStream.ConnectAsync(node.LocalEndPoint));
+                await open[^1].SendAsync([.. RawStream.Frame(ping.Length, 0), .. ping]);
+
+                // The answer begins with its length.
+                await open[^1].ReadAsync(sizeof(int));
+            }
+
+            // Connections without a packet still count.
+            for (var number = 0; number <= limit; number++)
+            {
+                open.Add(await RawStream.ConnectAsync(node.LocalEndPoint));
+            }
+
+            await open[2 * limit].ClosedAsync();
+            Assert.NotEqual(0, collected.Of("swim.streams.refused", ("error.type", "too_many_from_address")));
+        }
+        finally
+        {
+            open.ForEach(stream => stream.Dispose());
+        }
+    }
+
+    [Fact]
     public async Task A_node_without_streams_does_not_listen()
     {
         var node = Cluster.Start(TestCluster.Options with { Streams = false });

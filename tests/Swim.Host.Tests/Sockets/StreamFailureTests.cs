@@ -16,8 +16,8 @@ public sealed class StreamFailureTests
             Assert.Equal(late.Identity, await sender.FailureAsync());
             Assert.True(sender.FailedDials.TryDequeue(out var failure));
             Assert.Equal(
-                (late.Identity, purpose, true),
-                (failure.Member, failure.Purpose, failure.IsRefusal)
+                (late.Identity, purpose, DialEnd.Refused),
+                (failure.Member, failure.Purpose, failure.End)
             );
         }
 
@@ -44,7 +44,7 @@ public sealed class StreamFailureTests
         link.Connect(IPAddress.Loopback, isReady: true, TimeSpan.Zero);
 
         Assert.True(connection.IsClosed);
-        Assert.True(link.FailureWithin(Deadline.Generous)?.IsRefusal);
+        Assert.Equal(DialEnd.Refused, link.FailureWithin(Deadline.Generous)?.End);
     }
 
     [Fact]

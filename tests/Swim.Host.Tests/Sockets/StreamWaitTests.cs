@@ -48,7 +48,7 @@ public sealed class StreamWaitTests
             TaskCreationOptions.RunContinuationsAsynchronously
         );
         sender.Transport.DialFailed = failure =>
-            refused.TrySetResult(failure.IsRefusal ? failure.Member : default);
+            refused.TrySetResult(failure.End == DialEnd.Refused ? failure.Member : default);
         var ended = new RawListener();
         ended.Dispose();
 

@@ -17,7 +17,7 @@ public sealed partial class MetricsTests : IDisposable
     {
         var all = _cluster.Form(3);
         using var telemetry = all[0].Member.Telemetry;
-        telemetry.Observe(() => all[0].Member.Snapshot, () => 0, () => 0);
+        telemetry.Observe(() => all[0].Member.Snapshot, () => 0, () => 0, () => [], () => true);
         all[2].Crash();
         _cluster.Within(60, () => all[0].Sees(all[1]));
 
@@ -137,6 +137,42 @@ public sealed partial class MetricsTests : IDisposable
             Documented().Select(row => (row.Name, (string?)row.Unit)).Order(),
             published.Select(entry => (entry.Key, entry.Value)).Order()
         );
+    }
+
+    [Fact]
+    public async Task Gauges_count_the_hints_by_kind_and_tell_whether_a_member_is_admitted()
+    {
+        using var collected = new Collected("waiting");
+        await using var seed = SwimNode.Start(TestCluster.Options);
+        await using var node = SwimNode.Start(
+            TestCluster.Options with
+            {
+                MeterFactory = collected,
+                NodeName = "waiting",
+                Seeds = [SeedAddress.Parse(seed.LocalEndPoint.ToString())],
+                ClusterName = "another",
+            }
+        );
+        using var ofFounder = new Collected("founder");
+        await using var founder = SwimNode.Start(
+            TestCluster.Options with
+            {
+                MeterFactory = ofFounder,
+                NodeName = "founder",
+            }
+        );
+        await founder.WaitWhileJoiningAsync(Deadline.Token);
+        Assert.Equal((0, 1), (collected.Of("swim.admitted"), ofFounder.Of("swim.admitted")));
+
+        var kind = ("swim.hint.kind", "job_waits");
+        node.SetHint(SwimHintKind.JobWaits, "report", "The report waits.");
+        node.SetHint(SwimHintKind.JobWaits, "invoices", "The invoices wait.");
+        Assert.Equal((2, 0), (collected.Of("swim.hints", kind), ofFounder.Of("swim.hints", kind)));
+
+        node.SetHint(SwimHintKind.JobWaits, "report", null);
+        node.SetHint(SwimHintKind.JobWaits, "invoices", null);
+        Assert.Equal(0, collected.Of("swim.hints", kind));
+        Assert.Contains("job_waits", collected.Values());
     }
 
     private static long Sum(VirtualMachine[] all, Func<SwimNodeStatistics, long> figure) =>

@@ -34,6 +34,19 @@ public sealed class PacketGuardTests : IDisposable
     }
 
     [Fact]
+    public void R18_2_A_packet_that_its_senders_hello_has_overtaken_arrives_once()
+    {
+        var (first, second) = Pair(Key);
+        var overtaken = first.Wrap(first.Packet(second));
+        first.Exchange(second, second.Wrap(second.Packet(first)));
+
+        second.Exchange(first, overtaken);
+        second.Exchange(first, overtaken);
+
+        Assert.Single(second.Accepted);
+    }
+
+    [Fact]
     public void An_answer_to_a_stranger_is_no_longer_than_what_it_sent()
     {
         var (first, second) = Pair(Key);
@@ -165,14 +178,14 @@ public sealed class PacketGuardTests : IDisposable
     {
         var (first, second) = Pair(Key);
 
-        for (var packet = 0; packet < 1000; packet++)
+        for (var packet = 0; packet < 4200; packet++)
         {
             var stranger = Peer(10 + packet, Key);
             second.Receives(stranger.Wrap(stranger.Packet(second)));
             second.DropStale();
         }
 
-        Assert.Equal(1000 - 256, second.Refused.Count);
+        Assert.Equal(4200 - 4096, second.Refused.Count);
 
         // One that proves it is still let in.
         second.Exchange(first, first.Wrap(first.Packet(second)));

@@ -85,6 +85,36 @@ public sealed class ChangeTests
     }
 
     [Fact]
+    public void The_replicas_of_a_key_have_moved_exactly_if_it_has_other_owners()
+    {
+        var members = TestMembers.Create(6);
+        var (all, fewer) = (members.Map(), members[1..].Map());
+        var (leave, join) = (new OwnershipChange(all, fewer), new OwnershipChange(fewer, all));
+        var keys = Enumerable.Range(0, 200).Select(key => KeyHash.Of((ulong)key)).ToList();
+
+        Assert.Contains(keys, key => leave.HasMoved(key, 3) && !leave.HasMoved(key));
+        Assert.All(keys, key =>
+        {
+            var hadCopy = all.OwnersOf(key, 3).Contains(members[0].Identity);
+            Assert.Equal((hadCopy, hadCopy), (leave.HasMoved(key, 3), join.HasMoved(key, 3)));
+            Assert.Equal(leave.HasMoved(key), leave.HasMoved(key, 1));
+            Assert.True(join.HasMoved(key, 6), "a further replica counts as a move");
+        });
+        Assert.Throws<ArgumentOutOfRangeException>("count", () => leave.HasMoved("any", 0));
+    }
+
+    [Fact]
+    public void Replicas_that_only_change_their_order_have_not_moved()
+    {
+        var change = new OwnershipChange(
+            TestMembers.Create(2).Map(),
+            TestMembers.Create(2, weight: number => 1 + (9 * number)).Map()
+        );
+        var key = Enumerable.Range(0, 200).Select(key => KeyHash.Of((ulong)key)).First(change.HasMoved);
+        Assert.False(change.HasMoved(key, 2));
+    }
+
+    [Fact]
     public void A_member_that_restarts_keeps_its_keys()
     {
         var members = TestMembers.Create(6);
@@ -94,6 +124,7 @@ public sealed class ChangeTests
         Assert.Equal([restarted[3].Identity], change.Joined);
         Assert.Equal([members[3].Identity], change.Left);
         Assert.Empty(change.MovedRanges);
+        Assert.False(change.HasMoved("any", 6));
         Assert.Equal(change.Before.Fingerprint, change.After.Fingerprint);
     }
 

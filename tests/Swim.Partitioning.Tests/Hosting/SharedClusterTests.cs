@@ -71,6 +71,33 @@ public sealed class SharedClusterTests
             );
     }
 
+    [Theory]
+    [InlineData(null, 2)]
+    [InlineData("shop", 3)]
+    public async Task Another_program_shares_the_keys_only_with_the_same_InstanceOf(
+        string? service,
+        int owners
+    )
+    {
+        using var first = await TestService.StartAsync(builder => Add(builder, "Shop"));
+        using var mail = await TestService.StartAsync(builder => Add(builder, "Mail"), "", first);
+        await Acquaintance.WaitAsync([first.Cluster, mail.Cluster]);
+
+        using var second = await TestService.StartAsync(builder => Add(builder, "Shop"), "", first);
+
+        var map = await first
+            .Ownership()
+            .UntilAsync("the second owns keys", map => map.Members.Contains(second.Cluster.Identity));
+        Assert.Equal(owners, map.Members.Count);
+
+        void Add(IHostApplicationBuilder builder, string application)
+        {
+            builder.Environment.ApplicationName = application;
+            builder.Configuration["Swim:InstanceOf"] = service;
+            AddOwnership(builder);
+        }
+    }
+
     [Fact]
     public async Task Another_service_with_an_ownership_of_its_own_is_a_hint()
     {

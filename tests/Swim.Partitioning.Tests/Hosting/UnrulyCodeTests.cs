@@ -142,13 +142,14 @@ public sealed class UnrulyCodeTests
     }
 
     [Fact]
-    public async Task A_worker_that_is_a_singleton_gets_a_warning()
+    public async Task A_worker_that_is_a_singleton_prevents_startup()
     {
         await using var host = Create(areJobs: false, count: 1);
         host.Builder.Services.AddSingleton<Unruly>();
-        await host.StartedAsync();
 
-        await host.Log.SaysAsync("because Unruly is registered as a singleton");
+        var refusal = await Assert.ThrowsAnyAsync<Exception>(() => host.StartedAsync());
+
+        Assert.Contains("because Unruly is registered as a singleton", refusal.Message);
     }
 
     private static async Task DegradedAsync(TestHost host, string text)

@@ -10,16 +10,23 @@ public sealed class IdentityTests
     private readonly ClusterJobOptions _joinerOptions = new() { SettleTime = TestHost.JoinerSettleTime };
     private readonly ConcurrentQueue<(string Function, long Number)> _runs = [];
 
-    [Fact]
+    [Theory]
+    [InlineData(null)]
+    [InlineData("Cleanup")]
     [Trait("Tier", "Slow")]
-    public async Task Two_classes_of_one_name_both_run_and_keep_their_own_last_runs()
+    public async Task Two_applications_with_classes_of_one_name_both_run_and_keep_their_own_last_runs(
+        string? name
+    )
     {
-        await using var billing = await JobService.StartAsync(Add<Billing.Cleanup>);
-        await using var shipping = await JobService.StartAsync(Add<Shipping.Cleanup>, billing);
+        await using var billing = await JobService.StartAsync(Add<Billing.Cleanup>, null, "Billing");
+        await using var shipping = await JobService.StartAsync(Add<Shipping.Cleanup>, billing, "Shipping");
 
         foreach (var service in new[] { billing, shipping })
         {
-            await service.Log.SaysAsync("Another member has a different class of this name");
+            await Deadline.UntilAsync(
+                () => MemberJobs.Of(service.Cluster).Runners is [{ KeyName: not "Cleanup" }],
+                () => "it has keys of its own"
+            );
             await Deadline.UntilAsync(
                 () =>
                     ClusterJob.LastRunOf(service.Cluster, "Cleanup") is not null
@@ -34,10 +41,10 @@ public sealed class IdentityTests
 
         static string KeyNameAt(JobService service) => MemberJobs.Of(service.Cluster).Runners[0].KeyName;
 
-        static void Add<TJob>(ISwimBuilder swim)
+        void Add<TJob>(ISwimBuilder swim)
             where TJob : class, IClusterJob =>
             swim.AddClusterJob<TJob>(job =>
-                (job.Schedule, job.SettleTime) = ("1s", JobService.ShortSettleTime)
+                (job.Name, job.Schedule, job.SettleTime) = (name, "1s", JobService.ShortSettleTime)
             );
     }
 

@@ -91,25 +91,6 @@ public sealed class JobRunTests
             JobService.WithReportAsync(job => (job.Schedule, job.LastRunFile) = (schedule, path));
     }
 
-    [Fact]
-    public async Task A_weekday_in_the_form_of_Quartz_gets_a_warning()
-    {
-        await using var service = await JobService.WithReportAsync(job => job.Schedule = "0 0 3 ? * 2");
-
-        var level = await service.Log.SaysAsync(
-            "2 is Tuesday. In Quartz it is Monday. Write days by their names, such as MON"
-        );
-
-        Assert.Equal(LogLevel.Warning, level);
-    }
-
-    [Theory]
-    [InlineData("0 0 3 ? * MON")]
-    [InlineData("0 3 * * 2")]
-    [InlineData("0 0 3 2 * ?")]
-    public void Other_weekdays_get_no_warning(string schedule) =>
-        Assert.Null(JobSchedule.Parse(schedule).Doubt);
-
     [Theory]
     [InlineData("LeaseTime", "00:00:04", "00:00:03.999")]
     [InlineData("LeaseTime", "1.00:00:00", "1.00:00:00.001")]

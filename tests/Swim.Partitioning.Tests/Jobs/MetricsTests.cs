@@ -25,7 +25,8 @@ public sealed class MetricsTests
             [succeeded.Duration!.Value.TotalSeconds, failed.Duration!.Value.TotalSeconds],
             meters.Of("swim.job.run.duration").Select(one => one.Value)
         );
-        Assert.Single(otherMeters.All);
+        Assert.Equal([0], otherMeters.Observe("swim.job.waiting"));
+        Assert.Empty(otherMeters.Of("swim.job.runs"));
         Assert.All(meters.All.Concat(otherMeters.All), one =>
             Assert.Equal("Report", one.Tags["swim.job.name"])
         );

@@ -52,6 +52,26 @@ public sealed class RunEndTests
         }
     }
 
+    [Theory]
+    [InlineData(true, JobOutcome.Cancelled)]
+    [InlineData(false, JobOutcome.Succeeded)]
+    public async Task Only_a_cancellation_before_the_job_returns_undoes_its_success(
+        bool waitsInJob,
+        JobOutcome outcome
+    )
+    {
+        var gate = new Gate(waitsInJob);
+        await using var service = await JobService.StartAsync(swim =>
+            swim.AddClusterJob<GatedJob>(job => job.Schedule = "never").Services.AddSingleton(gate)
+        );
+        var running = service.RunNowAsync(nameof(GatedJob));
+        await gate.Reached.Task.Within("the run waits");
+
+        await ClusterJob.CancelRunAsync(service.Cluster, nameof(GatedJob), Deadline.Token);
+
+        Assert.Equal(outcome, (await running).Outcome);
+    }
+
     [Fact]
     public void A_file_that_cannot_be_written_is_logged_once_for_each_outage()
     {
@@ -148,6 +168,31 @@ public sealed class RunEndTests
         {
             ranAt.TrySetResult(cluster.Identity);
             return Task.CompletedTask;
+        }
+    }
+
+    private sealed record Gate(bool WaitsInJob)
+    {
+        public TaskCompletionSource Reached { get; } = new();
+    }
+
+    /// <summary>Waits for its cancellation without throwing, either in its run or in its disposal.</summary>
+    private sealed class GatedJob(Gate gate) : IClusterJob, IAsyncDisposable
+    {
+        private CancellationToken _stop;
+
+        public Task RunAsync(CancellationToken cancellationToken)
+        {
+            _stop = cancellationToken;
+            return gate.WaitsInJob ? WaitAsync() : Task.CompletedTask;
+        }
+
+        public ValueTask DisposeAsync() => new(WaitAsync());
+
+        private async Task WaitAsync()
+        {
+            gate.Reached.TrySetResult();
+            await Task.Delay(Timeout.Infinite, _stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

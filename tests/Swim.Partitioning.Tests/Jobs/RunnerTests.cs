@@ -25,6 +25,9 @@ public sealed class RunnerTests : IAsyncDisposable
         TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously),
             mayEnd = new();
         var runs = 0;
+
+        // The stop comes while the lock is released, because a run that is cancelled before it returns has not succeeded.
+        _options.AcquireLock = (_, turn) => new(new JobLock(new Release(() => ReleaseAsync(turn))));
         var running = ClusterJob.RunAsync(_node, RunAsync, _options, null, stop.Token);
         await cancelled.Task.Within("the job is cancelled");
         Assert.False(running.IsCompleted);
@@ -33,12 +36,20 @@ public sealed class RunnerTests : IAsyncDisposable
         var saved = new LastRunFile("report", folder["report"], NullLogger.Instance).Load().Run!;
         Assert.Equal((true, saved.Time), (saved.Time.Year > 2001, ClusterJob.LastRunOf(_node, "report")));
 
-        async Task RunAsync(CancellationToken turn)
+        Task RunAsync(CancellationToken turn)
         {
             ArgumentOutOfRangeException.ThrowIfZero(runs++);
-            turn.Register(cancelled.SetResult);
-            await stop.CancelAsync();
-            await mayEnd.Task;
+            return Task.CompletedTask;
+        }
+
+        async Task ReleaseAsync(CancellationToken turn)
+        {
+            if (runs > 1)
+            {
+                turn.Register(cancelled.SetResult);
+                await stop.CancelAsync();
+                await mayEnd.Task;
+            }
         }
     }
 
@@ -64,5 +75,10 @@ public sealed class RunnerTests : IAsyncDisposable
             .RunAsync(_node, _ => _node.DisposeAsync().AsTask(), _options, null, Deadline.Token)
             .Within("it ends");
         Assert.True(_node.Snapshot.HasLeft);
+    }
+
+    private sealed class Release(Func<Task> release) : IAsyncDisposable
+    {
+        public ValueTask DisposeAsync() => new(release());
     }
 }

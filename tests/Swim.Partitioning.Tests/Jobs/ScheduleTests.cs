@@ -18,7 +18,7 @@ public sealed class ScheduleTests
     [InlineData("30 2-3 * * *", "2026-10-25T00:30:01Z", "2026-10-25T01:30Z")]
     // A period ignores daylight saving, and the next Friday the 13th is in November.
     [InlineData("1d", "2026-07-01T12:00Z", "2026-07-01T23:00Z")]
-    [InlineData("0 0 13 * 5", "2026-07-01T12:00Z", "2026-11-12T23:00Z")]
+    [InlineData("0 0 0 13 * 5", "2026-07-01T12:00Z", "2026-11-12T23:00Z")]
     public void A_schedule_is_read_in_its_time_zone(string text, DateTimeOffset after, DateTimeOffset due) =>
         Assert.Equal(due, JobSchedule.Parse(text).NextAfter(after, Needs.TimeZone("Europe/Berlin")));
 
@@ -63,7 +63,6 @@ public sealed class ScheduleTests
     [Theory]
     [InlineData("03:00:00")]
     [InlineData("0 25 * * *")]
-    [InlineData("0 0 30 2 *")]
     [InlineData("0300")]
     [InlineData("1M")]
     [InlineData("")]
@@ -72,6 +71,66 @@ public sealed class ScheduleTests
             $"Schedule is '{text}'. Write",
             Assert.Throws<FormatException>(() => JobSchedule.Parse(text)).Message
         );
+
+    [Theory]
+    [InlineData("0 2 0 * * ? *", "01-02 00:02")]
+    [InlineData("0 0 13 ? * MON *", "01-07 13:00")]
+    [InlineData("0 0/2 * 1/1 * ? *", "01-01 12:02")]
+    [InlineData("0 0 8 ? * 0", "01-06 08:00")]
+    [InlineData("0 0 8 ? * FRI#3", "01-18 08:00")]
+    [InlineData("0 0 8 * * 2", "01-08 08:00")]
+    [InlineData("0 0 0 * ? *", "01-02 00:00")]
+    public void An_expression_with_one_meaning_runs_as_meant(string text, string due) =>
+        Assert.Equal(due, FirstRunIn2030(text));
+
+    [Theory]
+    [InlineData("0 0 8 ? * 2", "01-07 08:00", "01-08 08:00")]
+    [InlineData("0 0 8 ? * 1,7 *", "01-05 08:00", "01-06 08:00")]
+    [InlineData("0 0 8 ? * 5-6", "01-03 08:00", "01-04 08:00")]
+    [InlineData("0 0 8 ? * 6#3", "01-18 08:00", "01-19 08:00")]
+    [InlineData("0 0 8 ? * 6L", "01-25 08:00", "01-26 08:00")]
+    [InlineData("0 8 ? * 2", "01-07 08:00", "01-08 08:00")]
+    [InlineData("0 18 ? * 2 *", "01-07 18:00", "02-01 00:18")]
+    [InlineData("0 10 * * ? *", "01-02 10:00", "01-01 12:10")]
+    [InlineData("0 0 8 ? * 02", "01-07 08:00", "01-08 08:00")]
+    [InlineData("0 8 */2 * MON", "01-07 08:00", "01-03 08:00", "01-07 08:00")]
+    [InlineData("0 8 13 * FRI", "09-13 08:00", "01-13 08:00", "01-04 08:00")]
+    public void An_expression_that_schedulers_read_differently_is_refused_with_each_meaning(
+        string text,
+        params string[] due
+    )
+    {
+        var message = Assert.Throws<FormatException>(() => JobSchedule.Parse(text)).Message;
+
+        var offered = message.Split('\'').Where((_, index) => index > 1 && index % 2 == 1);
+        Assert.Equal(due, offered.Select(FirstRunIn2030));
+    }
+
+    [Theory]
+    [InlineData("0 0 8 * * ? 2099", "2099")]
+    [InlineData("0 8 * * ? 2027-2030", "2027-2030")]
+    public void A_year_is_refused_by_name(string text, string year) =>
+        Assert.Contains(
+            $"the year '{year}'",
+            Assert.Throws<FormatException>(() => JobSchedule.Parse(text)).Message
+        );
+
+    [Theory]
+    [InlineData(" Never")]
+    [InlineData("0 0 30 2 *")]
+    [InlineData("0 0 0 31 2 ? *")]
+    public void Never_and_days_that_do_not_exist_are_never_due(string text) =>
+        Assert.Equal(
+            DateTimeOffset.MaxValue,
+            JobSchedule.Parse(text).NextAfter(DateTimeOffset.UnixEpoch, TimeZoneInfo.Utc)
+        );
+
+    // That day is a Tuesday.
+    private static string FirstRunIn2030(string text) =>
+        JobSchedule
+            .Parse(text)
+            .NextAfter(new(2030, 1, 1, 12, 0, 10, default), TimeZoneInfo.Utc)
+            .ToString("MM-dd HH:mm", System.Globalization.CultureInfo.InvariantCulture);
 
     [Theory]
     [InlineData("a", "other")]

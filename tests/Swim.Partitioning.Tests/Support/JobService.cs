@@ -11,8 +11,9 @@ internal sealed class JobService : TestHost
 
     public static readonly TimeSpan ShortSettleTime = TimeSpan.FromMilliseconds(50);
 
-    private JobService(Action<ISwimBuilder> add, JobService? seed)
+    private JobService(Action<ISwimBuilder> add, JobService? seed, string? application = null)
     {
+        Builder.Environment.ApplicationName = application ?? Builder.Environment.ApplicationName;
         Builder.Services.AddSingleton(this).AddHealthChecks().AddSwimJobs();
         add(AddMember(seed?.Cluster));
     }
@@ -23,8 +24,11 @@ internal sealed class JobService : TestHost
     /// <summary>What a run of <see cref="Report"/> does.</summary>
     public Func<CancellationToken, Task> Work { get; set; } = _ => Task.CompletedTask;
 
-    public static Task<JobService> StartAsync(Action<ISwimBuilder> add, JobService? seed = null) =>
-        new JobService(add, seed).StartedAsync();
+    public static Task<JobService> StartAsync(
+        Action<ISwimBuilder> add,
+        JobService? seed = null,
+        string? application = null
+    ) => new JobService(add, seed, application).StartedAsync();
 
     /// <summary>Starts a service with the job <see cref="Report"/>, which by default runs only on request.</summary>
     public static Task<JobService> WithReportAsync(

@@ -1,10 +1,14 @@
-// Many members of HashiCorp's memberlist in one process, for the benchmark cluster. They have the settings for a LAN,
-// a key, and tags as their metadata. Each line of the input has a verb and any ports, and is answered with a number.
+// Many members of HashiCorp's memberlist in one process, for the benchmarks cluster and news. They have the settings
+// for a LAN, a key, and tags as their metadata. Each line of the input has a verb, and any ports or the size of the
+// cluster. The answer is a number.
+//
+//	fleet KEY
 package main
 
 import (
 	"bufio"
 	"crypto/rand"
+	"encoding/base64"
 	"fmt"
 	"io"
 	"log"
@@ -29,31 +33,62 @@ type fleet struct {
 	running    map[int]*member
 	gone       sync.Map
 	falseDowns atomic.Int64
+	version    int
+	expected   atomic.Pointer[expectation]
+}
+
+// report is a piece of news about the member with the port subject, at the member with the port observer.
+type report struct {
+	news              string
+	observer, subject int
+}
+
+// expectation notes when the last of some reports is made, in microseconds since 1970.
+type expectation struct {
+	awaited sync.Map
+	missing atomic.Int64
+	knownAt chan int64
 }
 
 // member is the delegate of one memberlist, and counts what that reports.
 type member struct {
-	fleet   *fleet
-	port    int
-	list    *memberlist.Memberlist
-	tags    atomic.Value
-	listed  atomic.Int64
-	updates atomic.Int64
+	fleet  *fleet
+	port   int
+	list   *memberlist.Memberlist
+	tags   atomic.Value
+	listed atomic.Int64
 }
 
-func (m *member) NodeMeta(int) []byte             { return m.tags.Load().([]byte) }
-func (m *member) NotifyMsg([]byte)                {}
-func (m *member) GetBroadcasts(int, int) [][]byte { return nil }
-func (m *member) LocalState(bool) []byte          { return nil }
-func (m *member) MergeRemoteState([]byte, bool)   {}
-func (m *member) NotifyJoin(*memberlist.Node)     { m.listed.Add(1) }
-func (m *member) NotifyUpdate(*memberlist.Node)   { m.updates.Add(1) }
+func (m *member) NodeMeta(int) []byte                 { return m.tags.Load().([]byte) }
+func (m *member) NotifyMsg([]byte)                    {}
+func (m *member) GetBroadcasts(int, int) [][]byte     { return nil }
+func (m *member) LocalState(bool) []byte              { return nil }
+func (m *member) MergeRemoteState([]byte, bool)       {}
+func (m *member) NotifyUpdate(other *memberlist.Node) { m.report("tag", other) }
+
+func (m *member) NotifyJoin(other *memberlist.Node) {
+	m.listed.Add(1)
+	m.report("join", other)
+}
 
 func (m *member) NotifyLeave(other *memberlist.Node) {
 	m.listed.Add(-1)
+	m.report("down", other)
 
 	if _, isGone := m.fleet.gone.Load(int(other.Port)); !isGone && m.port < firstPort+seedCount {
 		m.fleet.falseDowns.Add(1)
+	}
+}
+
+func (m *member) report(news string, other *memberlist.Node) {
+	e := m.fleet.expected.Load()
+	if e == nil {
+		return
+	}
+
+	_, isAwaited := e.awaited.LoadAndDelete(report{news, m.port, int(other.Port)})
+	if isAwaited && e.missing.Add(-1) == 0 {
+		e.knownAt <- time.Now().UnixMicro()
 	}
 }
 
@@ -97,32 +132,66 @@ func (f *fleet) start(port int) {
 		log.Fatal(err)
 	}
 
+	m.list = list
+	f.running[port] = m
+	go list.Join(seedsBelow(port))
+}
+
+func seedsBelow(port int) []string {
 	var seeds []string
 	for seed := firstPort; seed < firstPort+seedCount && seed < port; seed++ {
 		seeds = append(seeds, fmt.Sprintf("%s:%d", addressOf(seed), seed))
 	}
 
-	m.list = list
-	f.running[port] = m
-	go list.Join(seeds)
+	return seeds
 }
 
-func (f *fleet) take(port int) *memberlist.Memberlist {
+func (f *fleet) remove(port int) *memberlist.Memberlist {
 	list := f.running[port].list
 	f.gone.Store(port, true)
 	delete(f.running, port)
 	return list
 }
 
-func (f *fleet) count(matches func(*member) bool) int64 {
-	var count int64
+// incomplete returns the members that do not list exactly this many members.
+func (f *fleet) incomplete(size int) []*member {
+	var members []*member
 	for _, m := range f.running {
-		if matches(m) {
-			count++
+		if m.listed.Load() != int64(size) {
+			members = append(members, m)
 		}
 	}
 
-	return count
+	return members
+}
+
+// expect lets all other members watch for news about the members with these ports.
+func (f *fleet) expect(news string, ports []int) {
+	e := &expectation{knownAt: make(chan int64, 1)}
+	for _, subject := range ports {
+		if news == "down" {
+			f.gone.Store(subject, true)
+		}
+
+		for observer := range f.running {
+			if observer != subject {
+				e.awaited.Store(report{news, observer, subject}, true)
+				e.missing.Add(1)
+			}
+		}
+	}
+
+	f.expected.Store(e)
+}
+
+// waitForLastMember returns when the last member learned the expected news, or 0 if a member has not within 45 seconds.
+func (f *fleet) waitForLastMember() int64 {
+	select {
+	case at := <-f.expected.Load().knownAt:
+		return at
+	case <-time.After(45 * time.Second):
+		return 0
+	}
 }
 
 func leave(list *memberlist.Memberlist) {
@@ -139,25 +208,29 @@ func liveHeap() int64 {
 	return int64(statistics.HeapAlloc)
 }
 
-func (f *fleet) carryOut(verb string, ports []int) int64 {
+func (f *fleet) carryOut(verb string, numbers []int) int64 {
 	switch verb {
 	case "start":
-		f.start(ports[0])
+		f.start(numbers[0])
 	case "leave":
-		for _, port := range ports {
-			go leave(f.take(port))
-		}
-	case "crash":
-		for _, port := range ports {
-			f.take(port).Shutdown()
+		for _, port := range numbers {
+			go leave(f.remove(port))
 		}
 	case "tag":
-		f.running[ports[0]].setVersion(2)
-		go f.running[ports[0]].list.UpdateNode(time.Minute)
+		f.version++
+		f.running[numbers[0]].setVersion(f.version)
+		go f.running[numbers[0]].list.UpdateNode(time.Minute)
+	case "expect-tag", "expect-join", "expect-down":
+		f.expect(strings.TrimPrefix(verb, "expect-"), numbers)
+	case "known":
+		return f.waitForLastMember()
 	case "incomplete":
-		return f.count(func(m *member) bool { return m.listed.Load() != int64(len(f.running)) })
-	case "untagged":
-		return f.count(func(m *member) bool { return m.updates.Load() == 0 })
+		return int64(len(f.incomplete(numbers[0])))
+	case "repair":
+		// A member that has missed a join would otherwise wait minutes for its next exchange of tables.
+		for _, m := range f.incomplete(numbers[0]) {
+			m.list.Join(seedsBelow(firstPort + seedCount))
+		}
 	case "downs":
 		return f.falseDowns.Load()
 	case "heap":
@@ -170,20 +243,29 @@ func (f *fleet) carryOut(verb string, ports []int) int64 {
 }
 
 func main() {
-	f := &fleet{key: randomBytes(32), running: map[int]*member{}}
+	if len(os.Args) != 2 {
+		log.Fatal("usage: fleet KEY")
+	}
+
+	key, err := base64.StdEncoding.DecodeString(os.Args[1])
+	if err != nil {
+		log.Fatal(err)
+	}
+
+	f := &fleet{key: key, version: 1, running: map[int]*member{}}
 
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		words := strings.Fields(lines.Text())
-		var ports []int
+		var numbers []int
 		for _, word := range words[1:] {
-			port, err := strconv.Atoi(word)
+			number, err := strconv.Atoi(word)
 			if err != nil {
 				log.Fatal(err)
 			}
 
-			ports = append(ports, port)
+			numbers = append(numbers, number)
 		}
 
-		fmt.Println(f.carryOut(words[0], ports))
+		fmt.Println(f.carryOut(words[0], numbers))
 	}
 }

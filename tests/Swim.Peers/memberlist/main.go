@@ -1,9 +1,10 @@
-// A member of HashiCorp's memberlist with its settings for a LAN. It prints its view as the program Swim.Peers does.
+// A member of HashiCorp's memberlist with its settings for a LAN and a key. It prints its view as the program Swim.Peers does.
 //
-//	memberlist PORT SEED_PORT
+//	memberlist PORT SEED_PORT KEY
 package main
 
 import (
+	"encoding/base64"
 	"fmt"
 	"io"
 	"log"
@@ -25,8 +26,13 @@ func (v *view) change(by int) {
 	fmt.Println("view", v.listed, v.listed)
 }
 
-func run(portText string, seedPort string) error {
+func run(portText string, seedPort string, keyText string) error {
 	port, err := strconv.Atoi(portText)
+	if err != nil {
+		return err
+	}
+
+	key, err := base64.StdEncoding.DecodeString(keyText)
 	if err != nil {
 		return err
 	}
@@ -36,6 +42,7 @@ func run(portText string, seedPort string) error {
 	config.BindAddr = "127.0.0.1"
 	config.BindPort = port
 	config.AdvertisePort = port
+	config.SecretKey = key
 	config.Events = &view{}
 	config.LogOutput = io.Discard
 
@@ -54,11 +61,11 @@ func run(portText string, seedPort string) error {
 }
 
 func main() {
-	if len(os.Args) != 3 {
-		log.Fatal("usage: memberlist PORT SEED_PORT")
+	if len(os.Args) != 4 {
+		log.Fatal("usage: memberlist PORT SEED_PORT KEY")
 	}
 
-	if err := run(os.Args[1], os.Args[2]); err != nil {
+	if err := run(os.Args[1], os.Args[2], os.Args[3]); err != nil {
 		log.Fatal(err)
 	}
 }

@@ -30,6 +30,6 @@ internal sealed partial class ShopService
     private sealed class Report : IClusterJob
     {
         public Task RunAsync(CancellationToken cancellationToken) =>
-            Run.NoteAsync(nameof(Report), () => Task.Delay(400, CancellationToken.None));
+            Run.NoteAsync(nameof(Report), () => Task.Delay(400, CancellationToken.None), cancellationToken);
     }
 }

@@ -132,12 +132,16 @@ internal sealed partial class ShopService(IConfiguration settings)
 
         public DateTimeOffset? Ended { get; private set; }
 
-        public static async Task NoteAsync(string job, Func<Task> work)
+        /// <summary>Whether the run's token was cancelled before the run ended.</summary>
+        public bool WasCancelled { get; private set; }
+
+        public static async Task NoteAsync(string job, Func<Task> work, CancellationToken stop = default)
         {
             var run = new Run(job);
             Runs.Enqueue(run);
             await work().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             run.Ended = DateTimeOffset.UtcNow;
+            run.WasCancelled = stop.IsCancellationRequested;
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class CrashCluster(string name, bool isFast) : ProcessCluster<Cr
         await Task.WhenAll(places.Select(place => this[place].KillAsync(withChildren: false)));
         places.ForEach(place => Remove(place));
         await AgreeAsync();
-        return Math.Round(clock.Elapsed.TotalSeconds, 1);
+        return Math.Round(clock.Elapsed.TotalSeconds, 2);
     }
 
     /// <summary>Stops the last member for three seconds, three times.</summary>

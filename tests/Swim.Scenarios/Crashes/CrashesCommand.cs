@@ -10,7 +10,7 @@ internal static class CrashesCommand
     private const string Usage = """
         usage: Swim.Scenarios crashes [--json]
 
-        Takes two clusters of five machines through the same faults, one with FastCrashDetection and one without, in about eight minutes.
+        Takes two clusters of five machines through the same faults, one with FastCrashDetection and one without, in about ten minutes.
         It fails if a closed port makes a running member Down, except behind a firewall that rejects all its packets, or if none ends a crash.
         It needs Linux, root, iproute2 and nftables. No packet leaves its own network namespace.
         """;
@@ -34,6 +34,9 @@ internal static class CrashesCommand
         ),
         Harmless("only TCP, pauses", one => PauseAfterAsync(one, one.Network.RejectUdpAsync(Last))),
         Harmless("rejected checks, pauses", one => PauseAfterAsync(one, one.Network.RejectChecksAsync(Last))),
+        Harmless("ended connections", EndConnectionsAsync),
+        Harmless("reset TCP, pauses", one => PauseAfterAsync(one, ResetTcpAsync(one))),
+        Harmless("restarting sidecar", RestartSidecarAsync),
         .. Enumerable.Repeat(new Trial("rejected for 3 s", ClosedPort: null, RejectAllAsync), 3),
         Harmless("30% loss", one => Lasting(one.Network.LoseAsync(30), LossTime)),
         Harmless("60% loss", one => Lasting(one.Network.LoseAsync(60), LossTime)),
@@ -116,6 +119,34 @@ internal static class CrashesCommand
     {
         await Lasting(fault, TimeSpan.FromSeconds(12));
         await cluster.PauseAsync();
+    }
+
+    private static async Task EndConnectionsAsync(CrashCluster cluster)
+    {
+        for (var round = 0; round < 8; round++)
+        {
+            await Lasting(cluster.Network.EndConnectionsAsync(Last), TimeSpan.FromSeconds(2));
+        }
+    }
+
+    private static async Task ResetTcpAsync(CrashCluster cluster)
+    {
+        await cluster.Network.RejectAsync(Last);
+        await cluster.Network.EndConnectionsAsync(Last);
+    }
+
+    /// <summary>Puts a proxy before the last member, and kills that proxy three times. Connections are refused until the next proxy listens.</summary>
+    private static async Task RestartSidecarAsync(CrashCluster cluster)
+    {
+        await cluster.Network.InterceptAsync(Last);
+
+        for (var round = 0; round < 3; round++)
+        {
+            using var proxy = await cluster.Network.StartProxyAsync(Last);
+            await Lasting(cluster.Network.EndConnectionsAsync(Last), TimeSpan.FromSeconds(8));
+            proxy.Kill();
+            await Task.Delay(TimeSpan.FromSeconds(2));
+        }
     }
 
     /// <summary>Rejects all traffic of the last member for three seconds. The returned time counts from the end of that fault.</summary>

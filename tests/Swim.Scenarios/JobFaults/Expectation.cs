@@ -7,6 +7,7 @@ namespace Swim.Scenarios.JobFaults;
 /// <param name="LosesLease">Whether the holder must cancel its run when its lease runs out.</param>
 /// <param name="MayOverlap">Whether the fault is an exception of docs/jobs.md, so that two holders are only measured.</param>
 /// <param name="MaxLaterGap">The longest time without a holder after the first takeover, in seconds, if that is judged.</param>
+/// <param name="AwaitsRestart">Whether no member may take over before the missing members have restarted.</param>
 /// <param name="LosesQuorum">Whether no member may ever take over, so that the cluster cannot be restored.</param>
 internal sealed record Expectation(
     double MaxGap,
@@ -15,6 +16,7 @@ internal sealed record Expectation(
     bool LosesLease = false,
     bool MayOverlap = false,
     double? MaxLaterGap = null,
+    bool AwaitsRestart = false,
     bool LosesQuorum = false
 )
 {
@@ -27,12 +29,20 @@ internal sealed record Expectation(
     public static readonly Expectation OrderlyStop = new(2);
     public static readonly Expectation SilentLoss = new(25);
 
-    private static readonly Expectation PartitionTimesOut = new(140, MinGap: 110);
+    // R22.17: the witness shows for two minutes that the others have ended.
+    private static readonly Expectation FoundLost = new(140, MinGap: 110);
 
-    // No member may take over. The trial watches for as long as a survivor in the default mode may take.
+    // A fixed list of seeds gives no evidence. The trial watches for as long as evidence would take, and then restarts the missing members.
+    private static readonly Expectation NoEvidence = new(
+        FoundLost.MaxGap + SilentLoss.MaxGap,
+        MinGap: FoundLost.MaxGap,
+        AwaitsRestart: true
+    );
+
+    // No member may take over, even after a restart.
     private static readonly Expectation NoTakeover = new(
         double.PositiveInfinity,
-        MinGap: PartitionTimesOut.MaxGap,
+        MinGap: FoundLost.MaxGap,
         LosesQuorum: true
     );
 
@@ -44,17 +54,18 @@ internal sealed record Expectation(
     public static Expectation SilentEnd(Setup setup) =>
         setup.HasQuorumWithoutHolder ? SilentLoss
         : setup.IsStrict ? NoTakeover
-        : PartitionTimesOut;
+        : NoEvidence;
 
     /// <summary>
-    /// All members but one end without any sign. <c>MaxPartitionTime</c> may then count from the survivor's first poll (R22.5), which comes
-    /// later in a large cluster. There the bound is that of docs/guarantees.md.
+    /// All members but one end without any sign. The survivor of a large cluster notices that later, so there the bound is that of
+    /// docs/guarantees.md.
     /// </summary>
     public static Expectation LastSurvivor(Setup setup) =>
         setup.Size switch
         {
             2 => SilentEnd(setup),
-            <= 5 => PartitionTimesOut,
-            _ => PartitionTimesOut with { MaxGap = 150 },
+            _ when !setup.HasWitness => NoEvidence,
+            <= 5 => FoundLost,
+            _ => FoundLost with { MaxGap = 150 },
         };
 }

@@ -124,11 +124,8 @@ internal sealed class FalseEnds(Scene scene, bool atHolder)
 
     private async Task<Process> StartProxyAsync()
     {
-        var proxy = Tool.Start([.. Network.On(_victim), .. ChildProcess.OwnCommand, Proxy.Command]);
-        var line = await proxy.StandardOutput.ReadLineAsync().WaitAsync(Tool.Deadline);
-        scene.Cluster.History.Note(
-            $"the proxy is {line ?? throw new StuckException("The proxy has not started.")}"
-        );
+        var proxy = await Network.StartProxyAsync(_victim);
+        scene.Cluster.History.Note("the proxy is listening");
         return proxy;
     }
 

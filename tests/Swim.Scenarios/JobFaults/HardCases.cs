@@ -6,16 +6,13 @@ internal sealed class HardCases(Scene scene)
     private const int SecondsUntilDeployment = 30;
     private const int MaxPauseInDeployment = 5;
 
-    // The default of MaxPartitionTime.
-    private const int MaxPartitionSeconds = 120;
-
     private static readonly TimeSpan TimeUntilReuse = TimeSpan.FromSeconds(2);
 
     /// <summary>The faults. The fault after which a cluster may have to be replaced comes last.</summary>
     public static Fault[] Faults { get; } =
     [
         new("long-partition", 180, "the holder is in the minority, or in a half of two", scene =>
-            new HardCases(scene).LongPartitionAsync()
+            scene.HolderInMinorityAsync()
         ),
         new(
             "loss-then-deployment",
@@ -48,17 +45,6 @@ internal sealed class HardCases(Scene scene)
     /// </summary>
     private Expectation SeemsEnded =>
         Cluster.Setup.TrustsSigns ? Expectation.SilentLoss with { MayOverlap = true } : scene.HolderIsCutOff;
-
-    private async Task<Expectation> LongPartitionAsync()
-    {
-        var isCutOff = await scene.HolderInMinorityAsync();
-        return scene.Seconds > MaxPartitionSeconds
-            ? SeemsEnded with
-            {
-                LosesLease = isCutOff.LosesLease,
-            }
-            : isCutOff;
-    }
 
     private async Task<Expectation> LossThenDeploymentAsync()
     {

@@ -178,7 +178,7 @@ internal sealed class Scene(Cluster cluster, int holder, int seconds)
     {
         await fault;
 
-        if (expectation.LosesQuorum)
+        if (expectation.LosesQuorum || expectation.AwaitsRestart)
         {
             // A timer may fire a little early by the clock of the history.
             await Task.Delay(TimeSpan.FromSeconds(expectation.MinGap + 0.1));

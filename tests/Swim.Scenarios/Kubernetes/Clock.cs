@@ -8,7 +8,7 @@ internal sealed class StepFailedException(string message) : Exception(message);
 /// <summary>The monotonic clock, which the pods share with this process.</summary>
 internal static class Clock
 {
-    // The timeout of a wait. After a pod has vanished without a sign, caches return to normal only after two minutes.
+    // The timeout of a wait. After a pod has vanished without a sign, caches return to normal only when the seeds have not listed it for two minutes.
     private const double MaxWaitSeconds = 240;
 
     /// <summary>The current time in seconds.</summary>

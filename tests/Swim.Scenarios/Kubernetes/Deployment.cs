@@ -29,14 +29,17 @@ internal sealed class Deployment(string logs) : IDisposable
         Tool.RunAsync(["ctr", "-n", "k8s.io", "tasks", "kill", "--signal", signal, pod.Container]);
 
     /// <summary>Puts a new key into the Secret in place of the old one, and returns its id.</summary>
-    public static async Task<string> ReplaceKeyAsync()
+    public static Task<string> ReplaceKeyAsync() => WriteNewKeyAsync($"{Name}-swim");
+
+    /// <summary>Creates or replaces a Secret with a new key, and returns the key's id.</summary>
+    public static async Task<string> WriteNewKeyAsync(string secretName)
     {
         var key = SwimKey.Create();
         var secret = new V1Secret
         {
             ApiVersion = "v1",
             Kind = "Secret",
-            Metadata = new() { Name = $"{Name}-swim" },
+            Metadata = new() { Name = secretName },
             StringData = new Dictionary<string, string> { ["swim.keys"] = key.Reveal() },
         };
         await Tool.RunAsync(["kubectl", "apply", "-f", "-"], KubernetesJson.Serialize(secret));

@@ -11,7 +11,7 @@ internal sealed record Step(string Name, bool IsOrderly, Func<StepRunner, Task> 
             runner.RollAsync("set", "image", "deployment/web", "web=registry.example.org/web:2")
         ),
         new("undo", IsOrderly: true, runner => runner.RollAsync("rollout", "undo", "deployment/web")),
-        new("wrong-name", IsOrderly: true, runner => runner.DeployWithoutJoiningAsync("misspelled:7946")),
+        new("wrong-key", IsOrderly: true, runner => runner.DeployWrongKeyAsync()),
         new("wrong-port", IsOrderly: true, runner => runner.DeployWithoutJoiningAsync("web-swim:7000")),
         new("blocked", IsOrderly: true, runner => runner.DeployWithoutJoiningAsync("web-swim:7946")),
         new("to-6", IsOrderly: true, _ => ScaleAsync(6)),

@@ -11,7 +11,7 @@ internal sealed class StepRunner(Deployment deployment, Customer customer, Traff
     // The wait at the end of a step. The wait is longer than the detection of a failure, whose effects must not fall into the next step.
     private const double CalmSeconds = 12;
 
-    // How long a pod that cannot join is watched. That is longer than AloneAfter and the period of the readiness probe together.
+    // How long a pod that cannot join is watched. That is longer than the 30 seconds after which closed ports count, plus minReadySeconds.
     private const double RefusedSeconds = 50;
 
     private Thaw? _thaw;
@@ -59,13 +59,11 @@ internal sealed class StepRunner(Deployment deployment, Customer customer, Traff
 
     /// <summary>
     /// R17.12: a rollout stops at its first pod if that pod cannot join. To emulate a network policy, a rule of the node's bridge drops Swim's packets from and to new pods.
-    /// With a wrong seed, that rule keeps the old pods from finding the new pod through their own seeds. The new pod lacks the observed job, because a member
-    /// whose seeds all report a closed port runs its jobs.
+    /// With a wrong seed, that rule keeps the old pods from finding the new pod through their own seeds.
     /// </summary>
     public async Task DeployWithoutJoiningAsync(string seed)
     {
         var pods = await deployment.PodsAsync();
-        var old = pods.Select(pod => pod.Name).ToHashSet();
         var addresses = string.Join(", ", pods.Select(pod => pod.Address.Host));
         var swim = "meta l4proto { tcp, udp } th dport 7946";
         var rule = $"{swim} ip saddr != {{ {addresses} }} drop; {swim} ip daddr != {{ {addresses} }} drop;";
@@ -73,29 +71,25 @@ internal sealed class StepRunner(Deployment deployment, Customer customer, Traff
             "nft",
             $"table bridge new-pods {{ chain pods {{ type filter hook forward priority 0; {rule} }}; }}",
         ]);
-        string[] settings = [$"Swim__Seeds__0={seed}", "ASPNETCORE_HOSTINGSTARTUPASSEMBLIES="];
-        await Deployment.KubectlAsync(["set", "env", "deployment/web", .. settings]);
-        await Clock.UntilAsync(
-            async () =>
-                (await deployment.PodsAsync()).Any(pod => !old.Contains(pod.Name) && pod.Container != ""),
-            "the new pod starts"
-        );
 
-        var until = Clock.Now + RefusedSeconds;
-        await Clock.UntilAsync(
-            async () =>
-                (await deployment.PodsAsync()).All(pod =>
-                    pod.Restarts == 0 && pod.IsReady == old.Contains(pod.Name)
-                )
-                    ? Clock.Now >= until
-                    : throw new StepFailedException(
-                        "Only the old pods may be ready while the new pod cannot join."
-                    ),
-            "the rollout stays at its first pod"
-        );
-        await Deployment.KubectlAsync("rollout", "undo", "deployment/web");
-        await Clock.UntilAsync(deployment.IsRolledOutAsync, "the new pod is gone");
+        // The second variable starts a rollout even if the seed stays the same.
+        await RollUntilStoppedAsync("set", "env", "deployment/web", $"Swim__Seeds__0={seed}", "Release=2");
         await Tool.RunAsync(["nft", "delete table bridge new-pods"]);
+    }
+
+    /// <summary>
+    /// R17.12: a rollout stops at its first pod if that pod has another key. The customer's login then stays valid, which shows that the shared state has
+    /// survived, because the keys of logins are on no volume.
+    /// </summary>
+    public async Task DeployWrongKeyAsync()
+    {
+        await Deployment.WriteNewKeyAsync("wrong-key");
+        await RollUntilStoppedAsync(
+            "patch",
+            "deployment/web",
+            "--patch",
+            """{"spec":{"template":{"spec":{"volumes":[{"name":"keys","secret":{"secretName":"wrong-key"}}]}}}}"""
+        );
     }
 
     public async Task EvictAsync()
@@ -164,6 +158,33 @@ internal sealed class StepRunner(Deployment deployment, Customer customer, Traff
                 $"{pod.Name} has only the new key"
             );
         }
+    }
+
+    /// <summary>Runs a command of kubectl whose new pod must not become ready, and then undoes the command.</summary>
+    private async Task RollUntilStoppedAsync(params string[] command)
+    {
+        var old = (await deployment.PodsAsync()).Select(pod => pod.Name).ToHashSet();
+        await Deployment.KubectlAsync(command);
+        await Clock.UntilAsync(
+            async () =>
+                (await deployment.PodsAsync()).Any(pod => !old.Contains(pod.Name) && pod.Container != ""),
+            "the new pod starts"
+        );
+
+        var until = Clock.Now + RefusedSeconds;
+        await Clock.UntilAsync(
+            async () =>
+                (await deployment.PodsAsync()).All(pod =>
+                    pod.Restarts == 0 && pod.IsReady == old.Contains(pod.Name)
+                )
+                    ? Clock.Now >= until
+                    : throw new StepFailedException(
+                        "Only the old pods may be ready while the new pod cannot join."
+                    ),
+            "the rollout stays at its first pod"
+        );
+        await Deployment.KubectlAsync("rollout", "undo", "deployment/web");
+        await Clock.UntilAsync(deployment.IsRolledOutAsync, "the new pod is gone");
     }
 
     private async Task<Pod> HolderAsync()

@@ -141,6 +141,18 @@ internal sealed class Network(string name) : IDisposable
             [$"meta mark != {Proxy.Mark} tcp dport 7946 redirect to :{Proxy.Port}"]
         );
 
+    /// <summary>Starts the <see cref="Proxy"/> of a machine, and waits until it listens.</summary>
+    public async Task<Process> StartProxyAsync(int machine)
+    {
+        var proxy = Tool.Start([.. On(machine), .. ChildProcess.OwnCommand, Proxy.Command]);
+        var line = await proxy.StandardOutput.ReadLineAsync().WaitAsync(Tool.Deadline);
+        return line is null ? throw new CannotRunException("The proxy has not started.") : proxy;
+    }
+
+    /// <summary>Resets the open TCP connections of a machine, as a proxy or a firewall does with idle connections.</summary>
+    public Task EndConnectionsAsync(int machine) =>
+        Tool.RunAsync([.. On(machine), "ss", "--kill", "--tcp", "state", "established"]);
+
     /// <summary>Ends what <see cref="RejectAsync"/> has begun at a machine.</summary>
     public Task AcceptAsync(int machine) =>
         Tool.RunAsync([.. On(machine), "nft", "delete table ip faults-filter"]);

@@ -70,7 +70,13 @@ internal static class Application
         }
 
         services.AddSignalR().AddSwim();
-        var swim = services.AddSwim().AddClusterCache().AddClusterJob<Job>(job => job.Schedule = "1s");
+
+        // The seed is a fixed address, which gives no evidence that a machine is lost.
+        var limit = TimeSpan.FromMinutes(2);
+        var swim = services
+            .AddSwim()
+            .AddClusterCache(cache => cache.MaxPartitionTime = limit)
+            .AddClusterJob<Job>(job => (job.Schedule, job.MaxPartitionTime) = ("1s", limit));
 
         if (backend == Backend.Witness)
         {

@@ -21,6 +21,7 @@ internal sealed class Peers : IAsyncDisposable
                 ],
                 Tags = ToTags(tags),
                 LeaveOnDispose = false,
+                FastCrashDetection = false,
             }
         );
         _nodes.Add(node);
@@ -32,6 +33,7 @@ internal sealed class Peers : IAsyncDisposable
     {
         TestHost.Quicken(options, _nodes.FirstOrDefault());
         options.DrainTime = TimeSpan.Zero;
+        options.FastCrashDetection = false;
     }
 
     public static Dictionary<string, string> ToTags(params (string Key, string Value)[] tags) =>

@@ -237,7 +237,7 @@ let tests =
             testCase "every scenario is read, and is the text that it prints"
             <| fun () ->
                 for path in Directory.GetFiles(RepositoryFiles.PathOf("spec", "scenarios"), "*.txt") do
-                    let scenario = scenario (nonNull (Path.GetFileNameWithoutExtension path))
+                    let scenario = scenario (Path.GetFileNameWithoutExtension path)
                     Expect.equal (ScenarioText.read (ScenarioText.print scenario)) (Ok scenario) path
 
             testCase "the page about scenarios has every action"

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
+using Microsoft.Extensions.Options;
 using Swim.Host;
 
 namespace Swim.TestKit;
@@ -107,6 +108,22 @@ public class TestHost : IHost, IAsyncDisposable
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Built.StartAsync(cancellationToken);
+
+    /// <summary>Returns the message with which the start fails.</summary>
+    public async Task<string> FailsToStartAsync()
+    {
+        try
+        {
+            await StartAsync(Deadline.Token);
+        }
+        catch (Exception error) when (error is InvalidOperationException or OptionsValidationException)
+        {
+            await AbandonAsync();
+            return error.Message;
+        }
+
+        throw new InvalidOperationException("The host has started.");
+    }
 
     public Task StopAsync(CancellationToken cancellationToken) => Built.StopAsync(cancellationToken);
 

@@ -22,17 +22,16 @@ public sealed class LoginRiskTests : IDisposable
         Assert.Contains("SetApplicationName", await second.FindsAsync("login-name"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_wrapper_of_the_provider_is_kept_or_a_warning_names_the_order(bool isWrappedFirst)
+    [Fact]
+    public async Task A_wrapper_of_the_provider_is_kept_and_the_error_for_an_early_one_names_the_order()
     {
-        await using var site = await LoginSite.StartAsync(
-            isWrappedFirst ? new() { BeforeSwim = Wrap } : new() { Protection = Wrap }
-        );
+        await using var site = await LoginSite.StartAsync(new() { Protection = Wrap });
+        var early = new ServiceCollection().AddDataProtection();
+        Wrap(early);
 
-        Assert.Equal(isWrappedFirst, site.HasLogged(111));
-        Assert.Equal(!isWrappedFirst, site.Services.GetService<IDataProtectionProvider>() is PassingProxy);
+        Assert.True(site.Services.GetService<IDataProtectionProvider>() is PassingProxy);
+        var error = Assert.Throws<InvalidOperationException>(() => early.PersistKeysToSwim());
+        Assert.Contains("call PersistKeysToSwim first", error.Message);
 
         static void Wrap(IDataProtectionBuilder protection) =>
             protection.Services.Wrap<IDataProtectionProvider>();

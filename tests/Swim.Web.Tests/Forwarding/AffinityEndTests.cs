@@ -168,6 +168,7 @@ public sealed class AffinityEndTests : IAsyncDisposable
                         node with
                         {
                             LeaveOnDispose = false,
+                            FastCrashDetection = false,
                             Config = Nodes.Patient with { SuspectToDownAfter = TimeSpan.FromHours(1) },
                         }
                 )

@@ -16,9 +16,6 @@ namespace Swim.Web.Tests.Forwarding;
 [Trait("Tier", "Slow")]
 public sealed class AffinityTests : IAsyncLifetime
 {
-    private static readonly System.Reflection.PropertyInfo? EnableRefresh =
-        typeof(HttpConnectionDispatcherOptions).GetProperty("EnableAuthenticationRefresh");
-
     private readonly EphemeralDataProtectionProvider _protection = new();
     private readonly List<Shard> _instances = [];
     private readonly CookieContainer _cookies = new();
@@ -58,6 +55,9 @@ public sealed class AffinityTests : IAsyncLifetime
                 await client.InvokeAsync<string>("Where", Deadline.Token)
             );
         }
+
+        // SignalR has missed no feature of the client's connection.
+        Assert.Empty(await _instances[0].LoggedAsync(10));
     }
 
     [Theory]
@@ -105,7 +105,6 @@ public sealed class AffinityTests : IAsyncLifetime
         }
     }
 
-    /// <summary>.NET 10 has no refresh endpoint, so on that version an endpoint of the test shows what would reach the real one.</summary>
     [Fact]
     public async Task The_refresh_of_a_login_reaches_the_instance_of_its_connection()
     {
@@ -124,10 +123,7 @@ public sealed class AffinityTests : IAsyncLifetime
             using var response = await _shards.Client.SendAsync(request, Deadline.Token);
 
             Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-            Assert.Equal(
-                EnableRefresh is null ? $"a {token.Split('.')[2]}" : "{}",
-                await response.Content.ReadAsStringAsync(Deadline.Token)
-            );
+            Assert.Equal("{}", await response.Content.ReadAsStringAsync(Deadline.Token));
         }
     }
 
@@ -238,15 +234,8 @@ public sealed class AffinityTests : IAsyncLifetime
         app.MapHub<WhereHub>("/hub", options =>
         {
             options.AllowStatefulReconnects = true;
-            EnableRefresh?.SetValue(options, true);
+            options.EnableAuthenticationRefresh = true;
         });
-
-        if (EnableRefresh is null)
-        {
-            app.MapPost("/hub/refresh", (HttpRequest request) =>
-                $"{shard.Name} {request.Headers["X-SignalR-Connection-Token"]}"
-            );
-        }
 
         app.MapBlazorHub();
         app.MapGet("/name", () => shard.Name);

@@ -101,6 +101,7 @@ public sealed class AuthorizationTests : IDisposable
             await CompareAsync(app, way, "trusted", outsider, "401 ");
             await CompareAsync(app, way, "untrusted", insider, "200 b");
             await CompareAsync(app, way, "untrusted", outsider, "401 ");
+            await CompareAsync(app, way, "ends", outsider, "200 b");
             await CompareAsync(app, way, "site", insider, "200 b");
             await CompareAsync(app, way, "site", outsider, "401 ");
             await CompareAsync(

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
+using Swim.Partitioning;
 using Swim.Web.Tests.Forwarding.Support;
 
 namespace Swim.Web.Tests.Forwarding;
@@ -237,8 +238,10 @@ public sealed class ForwardingRetryTests
     {
         await using var shards = new Shards
         {
-            Configure = (builder, _) =>
+            Configure = (builder, swim) =>
             {
+                // Without a filter, another application would own no keys.
+                swim.AddOwnership(options => options.Filter = new() { Names = ["a", "b"] });
                 builder.Environment.ApplicationName = builder.Configuration["Swim:Name"]!;
                 builder.Services.AddSingleton<IHostEnvironment>(builder.Environment);
                 builder.Configuration["Swim:InstanceOf"] = service;

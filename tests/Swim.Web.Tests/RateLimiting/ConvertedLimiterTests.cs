@@ -3,7 +3,7 @@ using Swim.Web.Tests.RateLimiting.Differential;
 
 namespace Swim.Web.Tests.RateLimiting;
 
-/// <summary>R27.5, R27.8, R27.10: what a limiter that replaces one of Microsoft's says about itself, and the warnings for likely mistakes.</summary>
+/// <summary>R27.5, R27.8, R27.10, R27.12: what a limiter that replaces one of Microsoft's says about itself, and the warnings for likely mistakes.</summary>
 public sealed class ConvertedLimiterTests
 {
     private static readonly FixedWindowRateLimiterOptions Three = new()
@@ -16,17 +16,45 @@ public sealed class ConvertedLimiterTests
         Period = TimeSpan.FromMinutes(1),
     };
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void R27_12_A_second_partition_without_a_key_throws_instead_of_sharing_the_count(bool isChained)
+    {
+        var limit = new VirtualLimiters(1).Limits[0];
+        using var limiter = Partitioned(_ =>
+            isChained
+                ? RateLimiter.CreateChained(limit.CreateFixedWindowLimiter(Three))
+                : limit.CreateFixedWindowLimiter(Three)
+        );
+        Assert.True(limiter.AttemptAcquire("ann").IsAcquired);
+
+        var error = Assert.Throws<InvalidOperationException>(() => limiter.AttemptAcquire("bob"));
+        Assert.Contains("CreateFixedWindowLimiter(key, options)", error.Message);
+        Assert.True(limiter.AttemptAcquire("ann", 2).IsAcquired);
+    }
+
     [Fact]
-    public void Partitions_without_a_key_get_one_warning_and_two_pipelines_get_none()
+    public void R27_12_Pipelines_chains_and_one_partition_at_a_time_share_a_count_without_a_key()
     {
         var members = new VirtualLimiters(1);
-        var first = members.Limits[0].CreateFixedWindowLimiter(Three);
-        var second = members.Limits[0].CreateFixedWindowLimiter(Three);
-        _ = first.IdleDuration;
-        Assert.DoesNotContain(403, members.Log.Ids);
+        var limit = members.Limits[0];
+        FixedWindowRateLimiterOptions six = new() { PermitLimit = 6, Window = Three.Window };
+        var shared = limit.CreateFixedWindowLimiter(six);
+        using var chains = Partitioned(_ => RateLimiter.CreateChained(shared));
+        Assert.True(limit.CreateFixedWindowLimiter(six).AttemptAcquire().IsAcquired);
+        Assert.True(chains.AttemptAcquire("ann").IsAcquired);
+        Assert.True(chains.AttemptAcquire("bob").IsAcquired);
 
-        _ = (second.IdleDuration, first.IdleDuration);
-        Assert.Single(members.Log.Ids, 403);
+        for (var i = 0; i < 4; i++)
+        {
+            using var single = Partitioned(_ => limit.CreateFixedWindowLimiter(six));
+            Assert.Equal(i < 3, single.AttemptAcquire("all").IsAcquired);
+        }
+
+        using var idle = Partitioned(_ => limit.CreateFixedWindowLimiter(six));
+        idle.AttemptAcquire("all");
+        members.Run(11);
+        Assert.False(idle.AttemptAcquire("successor").IsAcquired);
+        Assert.DoesNotContain(403, members.Log.Ids);
     }
 
     [Fact]
@@ -46,24 +74,33 @@ public sealed class ConvertedLimiterTests
         Assert.Single(members.Log.Ids, 403);
     }
 
-    [Fact]
-    public async Task An_attempt_that_fails_beside_free_permits_gets_one_warning_unless_a_request_follows_it()
+    [Theory]
+    [InlineData("single")]
+    [InlineData("partitioned")]
+    [InlineData("chained")]
+    public async Task R27_8_Attempts_get_exactly_the_limit_at_an_instance_that_is_not_the_owner(string form)
     {
-        var members = new VirtualLimiters(2);
-        var limiter = Window.Create(members.Limits[1], members.KeyOfFirstMember(Window));
-        members.Run(1);
-        var before = members.Log.Ids.Count(id => id == 404);
-        Assert.False(limiter.AttemptAcquire().IsAcquired);
-        Assert.True((await members.AcquireAsync(limiter)).IsAcquired);
-        members.Run(1);
-        Assert.Equal(before, members.Log.Ids.Count(id => id == 404));
+        await using var sites = new LimitedSites();
+        await sites.StartAsync(2);
+        var limit = sites.All[0].Services.GetSwimRateLimit("api");
+        var quota = sites.All[0].Services.GetSwimRateLimit("quota");
+        await using var partitioned = PartitionedRateLimiter.Create<int, int>(user =>
+            limit.GetFixedWindowLimiter(user, _ => Three)
+        );
 
-        for (var i = 0; i < 4; i++, members.Run(1))
+        for (var user = 0; user < 20; user++)
         {
-            limiter.AttemptAcquire();
-        }
+            var single = limit.CreateFixedWindowLimiter(user, Three);
+            var chained = RateLimiter.CreateChained(single, quota.CreateFixedWindowLimiter(user, Three));
+            Func<RateLimitLease> attempt = form switch
+            {
+                "single" => () => single.AttemptAcquire(),
+                "chained" => () => chained.AttemptAcquire(),
+                _ => () => partitioned.AttemptAcquire(user),
+            };
 
-        Assert.Equal(before + 1, members.Log.Ids.Count(id => id == 404));
+            Assert.Equal([true, true, true, false], Enumerable.Range(0, 4).Select(_ => attempt().IsAcquired));
+        }
     }
 
     [Fact]
@@ -170,12 +207,7 @@ public sealed class ConvertedLimiterTests
 
         members.Run(15);
 
-        // Microsoft's limiter is in use and a new one is idle, so this chain shows whether one idle limiter is enough here.
-        using var unused = new FixedWindowRateLimiter(Three);
-        Assert.Equal(
-            RateLimiter.CreateChained(ofUser, unused).IdleDuration is null,
-            shared.IdleDuration is not null
-        );
+        Assert.NotNull(shared.IdleDuration);
         Assert.Null(chain.IdleDuration);
         chain.Dispose();
         shared.Dispose();
@@ -331,4 +363,7 @@ public sealed class ConvertedLimiterTests
             Assert.All(limiters, one => Assert.Equal(3 - used, one.GetStatistics()!.CurrentAvailablePermits));
         }
     }
+
+    private static PartitionedRateLimiter<string> Partitioned(Func<string, RateLimiter> create) =>
+        PartitionedRateLimiter.Create<string, string>(user => RateLimitPartition.Get(user, create));
 }

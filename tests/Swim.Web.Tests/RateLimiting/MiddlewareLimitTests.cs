@@ -2,6 +2,7 @@ using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.Extensions.Options;
 using Swim.Web.RateLimiting;
 using Swim.Web.Tests.Forwarding.Support;
 
@@ -123,27 +124,94 @@ public sealed class MiddlewareLimitTests
         meters[0].AssertAsDocumented("docs/telemetry.md");
     }
 
-    [Fact]
-    public async Task The_attempts_of_a_handler_are_no_repetitions_of_the_middleware()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task R27_8_The_attempts_of_a_handler_wait_for_the_owner_and_are_no_repetitions(
+        bool passesOptions
+    )
     {
         await using var sites = new LimitedSites
         {
+            PassesOptionsToMiddleware = passesOptions,
             Map = app => app.MapGet("/{user}", AttemptAndAcquireAsync),
         };
         await sites.StartAsync(2);
 
         for (var user = 0; user < 20; user++)
         {
-            await sites.GrantedAsync($"/{user}", 1);
+            using var response = await sites.GetAsync($"/{user}");
+            Assert.Equal("True True False", await response.Content.ReadAsStringAsync(Deadline.Token));
         }
 
         Assert.All(sites.All, site => Assert.DoesNotContain(405, site.Log.Ids));
 
-        static async Task AttemptAndAcquireAsync(HttpContext context, string user)
+        static async Task<string> AttemptAndAcquireAsync(HttpContext context, string user)
         {
-            using var limiter = context.GetSwimRateLimit("own").CreateFixedWindowLimiter(user, Window(5));
-            limiter.AttemptAcquire();
-            await limiter.AcquireAsync(1, context.RequestAborted);
+            using var limiter = context.GetSwimRateLimit("own").CreateFixedWindowLimiter(user, Window(2));
+            var first = limiter.AttemptAcquire();
+            var second = await limiter.AcquireAsync(1, context.RequestAborted);
+            return $"{first.IsAcquired} {second.IsAcquired} {limiter.AttemptAcquire().IsAcquired}";
+        }
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true, true)]
+    public async Task R27_8_The_middleware_blocks_no_thread_while_the_owner_is_silent(
+        bool passesOptions,
+        bool isOfContext,
+        bool isWrapped = false
+    )
+    {
+        await using var sites = new LimitedSites { PassesOptionsToMiddleware = passesOptions };
+        await sites.StartAsync(2);
+        var (asker, owner) = (sites.All[0].Services, NamedLimits.In(sites.All[1].Services));
+        var options = new RateLimiterOptions
+        {
+            GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, string>(context =>
+                (
+                    isOfContext ? context.GetSwimRateLimit("user") : asker.GetSwimRateLimit("user")
+                ).GetFixedWindowLimiter(context.TraceIdentifier, _ => Window(5))
+            ),
+        };
+        options.GlobalLimiter = isWrapped ? new Wrapper(options.GlobalLimiter) : options.GlobalLimiter;
+        var app = new ApplicationBuilder(asker);
+
+        if (passesOptions)
+        {
+            app.UseRateLimiter(options);
+        }
+        else
+        {
+            var shared = asker.GetRequiredService<IOptions<RateLimiterOptions>>().Value;
+            shared.GlobalLimiter = new SinglePassLimiter(
+                options.GlobalLimiter,
+                NamedLimits.In(asker).SinglePass!
+            );
+            app.UseRateLimiter();
+        }
+
+        app.Run(_ => Task.CompletedTask);
+        var pipeline = app.Build();
+        List<Task> requests = [];
+        var server = new Thread(() => requests.AddRange(Enumerable.Range(0, 30).Select(Begin)));
+
+        // The owner cannot answer while its lock is held, so a request that blocks would return only after the timeout, and be complete.
+        using (owner.Driver.Enter())
+        {
+            server.Start();
+            Assert.True(server.Join(Deadline.Generous));
+            Assert.Contains(requests, request => !request.IsCompleted);
+        }
+
+        await Task.WhenAll(requests).Within("the owner answers");
+
+        Task Begin(int user)
+        {
+            var context = new DefaultHttpContext { RequestServices = asker, TraceIdentifier = $"{user}" };
+            asker.GetRequiredService<IHttpContextAccessor>().HttpContext = context;
+            return pipeline(context);
         }
     }
 
@@ -215,4 +283,20 @@ public sealed class MiddlewareLimitTests
         context
             .GetSwimRateLimit("user")
             .GetFixedWindowLimiter($"{context.Request.RouteValues["user"]}", _ => Window(5));
+
+    private sealed class Wrapper(PartitionedRateLimiter<HttpContext> inner)
+        : PartitionedRateLimiter<HttpContext>
+    {
+        public override RateLimiterStatistics? GetStatistics(HttpContext resource) =>
+            inner.GetStatistics(resource);
+
+        protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount) =>
+            inner.AttemptAcquire(resource, permitCount);
+
+        protected override ValueTask<RateLimitLease> AcquireAsyncCore(
+            HttpContext resource,
+            int permitCount,
+            CancellationToken cancellationToken
+        ) => inner.AcquireAsync(resource, permitCount, cancellationToken);
+    }
 }

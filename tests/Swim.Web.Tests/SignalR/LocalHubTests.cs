@@ -68,6 +68,28 @@ public sealed class LocalHubTests : HubFarm
         Assert.Equal(!createsSwims, server.Log.GetSnapshot().Any(entry => entry.Id.Id == 212));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_manager_that_precedes_the_backplane_fails_the_start_unless_its_hub_is_excluded(
+        bool isExcluded
+    )
+    {
+        var error = await Record.ExceptionAsync(() =>
+            Own(
+                    new HubServer(signalR =>
+                    {
+                        signalR.Services.AddSingleton<HubLifetimeManager<ChatHub>>(new OwnManager());
+                        OnSwim(null)(isExcluded ? signalR.ExcludeFromSwim<ChatHub>() : signalR);
+                    })
+                )
+                .StartAsync()
+        );
+
+        Assert.Equal(isExcluded, error is null);
+        Assert.Contains(isExcluded ? "" : "call AddSignalR().AddSwim() first", error?.Message ?? "");
+    }
+
     private sealed class OwnManager()
         : DefaultHubLifetimeManager<ChatHub>(NullLogger<DefaultHubLifetimeManager<ChatHub>>.Instance);
 }

@@ -28,6 +28,8 @@ internal enum EventKind : byte
     /// <summary>The age of one item in the event that follows (R17.11).</summary>
     Age = 17,
     PortReportedClosed = 18,
+    CrashSuspected = 19,
+    PassOnNews = 20,
 }
 
 /// <summary>The kind of each event of the core.</summary>
@@ -47,7 +49,7 @@ internal static class EventKinds
 
     private static EventKind[] MakeTable()
     {
-        var table = new EventKind[17];
+        var table = new EventKind[19];
         table[Event<int>.Tags.PacketReceived] = EventKind.PacketReceived;
         table[Event<int>.Tags.TimerFired] = EventKind.TimerFired;
         table[Event<int>.Tags.AnnounceTo] = EventKind.AnnounceTo;
@@ -65,6 +67,8 @@ internal static class EventKinds
         table[Event<int>.Tags.AnswerEvent] = EventKind.AnswerEvent;
         table[Event<int>.Tags.ChangeState] = EventKind.ChangeState;
         table[Event<int>.Tags.PortReportedClosed] = EventKind.PortReportedClosed;
+        table[Event<int>.Tags.CrashSuspected] = EventKind.CrashSuspected;
+        table[Event<int>.Tags.PassOnNews] = EventKind.PassOnNews;
         return table;
     }
 }

@@ -54,6 +54,10 @@ internal sealed class EventReader<TIdentity>(ICodec<TIdentity> codec)
                 return Event<TIdentity>.NewStreamFailed(reader.ReadIdentity(codec));
             case EventKind.PortReportedClosed:
                 return Event<TIdentity>.NewPortReportedClosed(reader.ReadIdentity(codec));
+            case EventKind.CrashSuspected:
+                return Event<TIdentity>.NewCrashSuspected(reader.ReadIdentity(codec));
+            case EventKind.PassOnNews:
+                return Event<TIdentity>.PassOnNews;
             case EventKind.TimerFired:
                 return reader.ReadTimer(codec) is { } timer ? Event<TIdentity>.NewTimerFired(timer) : null;
             case EventKind.AnnounceTo:

@@ -36,6 +36,7 @@ internal sealed class EventWriter<TIdentity>(ICodec<TIdentity> codec, bool keeps
                 break;
             case EventKind.StreamFailed:
             case EventKind.PortReportedClosed:
+            case EventKind.CrashSuspected:
                 writer.WriteIdentity(codec, happened.peer!);
                 break;
             case EventKind.AnnounceTo:

@@ -9,7 +9,7 @@ namespace Swim.Recording.Format;
 internal static class RecordingFormat
 {
     /// <summary>The version of the format that is written.</summary>
-    public const byte Version = 7;
+    public const byte Version = 8;
 
     /// <summary>The oldest version that can be read: that of members without R14.7 to R14.11.</summary>
     public const byte VersionBeforeRollCall = 2;
@@ -22,6 +22,9 @@ internal static class RecordingFormat
 
     /// <summary>The last version of members without R12.15.</summary>
     public const byte VersionBeforeReadmission = 5;
+
+    /// <summary>The last version of members without R14.13.</summary>
+    public const byte VersionBeforeWatch = 7;
 
     /// <summary>The bytes of the magic and the version, before the first entry.</summary>
     public const int PreludeSize = 8;
@@ -53,6 +56,7 @@ internal static class RecordingFormat
             VersionOfFirstRollCall => RuleEdition.FirstRollCall,
             VersionOfSecondRollCall => RuleEdition.SecondRollCall,
             VersionBeforeReadmission => RuleEdition.NoReadmission,
+            <= VersionBeforeWatch => RuleEdition.NoWatch,
             _ => RuleEdition.Current,
         };
 }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Net;
 
 namespace Swim.Host;
 
@@ -15,13 +16,22 @@ internal sealed class SeedDatabase
         using var unopened = source.CreateConnection();
         _source = source;
         _options = options;
-        _sql = new SeedStatements(options.Kind ?? SeedStatements.KindOf(unopened), options.TableName);
+        Kind = options.Kind ?? SeedStatements.KindOf(unopened);
+        _sql = new SeedStatements(Kind, options.TableName);
     }
 
+    public SeedDatabaseKind Kind { get; }
+
     /// <summary>Inserts or renews a row, and creates the table if it is missing.</summary>
-    public async Task RegisterAsync(SeedRegistration own, CancellationToken cancellationToken)
+    public async Task RegisterAsync(
+        SeedRegistration own,
+        CancellationToken cancellationToken,
+        bool isExpired = false
+    )
     {
-        (string, object)[] values = [.. KeyOf(own), ("@lifetime", (long)_options.Lifetime.TotalMilliseconds)];
+        // A second in the past keeps the row expired if the database's clock is corrected a little.
+        var lifetime = isExpired ? TimeSpan.FromSeconds(-1) : _options.Lifetime;
+        (string, object)[] values = [.. KeyOf(own), ("@lifetime", (long)lifetime.TotalMilliseconds)];
         var connection = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         await using var _ = connection.ConfigureAwait(false);
 
@@ -61,20 +71,23 @@ internal sealed class SeedDatabase
     }
 
     /// <summary>The most recently renewed rows of these clusters, expired ones included.</summary>
+    /// <param name="clusters">The names of the clusters.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    /// <param name="known">The addresses whose rows are read first, so that the limit on rows never makes a known instance seem gone.</param>
     public async Task<List<SeedRow>> ReadAsync(
         IEnumerable<string> clusters,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        params IEnumerable<IPEndPoint> known
     )
     {
-        var values = clusters
-            .Select((cluster, index) => (Name: $"@cluster{index}", (object)cluster))
-            .ToArray();
+        var names = Numbered("@cluster", clusters);
+        var addresses = Numbered("@known", known.Select(address => address.ToString()));
         var connection = await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
         await using var _ = connection.ConfigureAwait(false);
         using var command = Databases.Command(
             connection,
-            _sql.Select(values.Select(value => value.Name)),
-            values
+            _sql.Select(names.Select(value => value.Name), addresses.Select(value => value.Name)),
+            [.. names, .. addresses]
         );
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await using var reading = reader.ConfigureAwait(false);
@@ -93,8 +106,15 @@ internal sealed class SeedDatabase
     public Task RemoveAsync(SeedRegistration own, CancellationToken cancellationToken) =>
         ExecuteAsync(_sql.Remove, KeyOf(own), cancellationToken);
 
-    public Task RemoveExpiredAsync(string cluster, CancellationToken cancellationToken) =>
-        ExecuteAsync(_sql.RemoveExpired, [("@cluster", cluster)], cancellationToken);
+    public Task RemoveExpiredAsync(string cluster, TimeSpan grace, CancellationToken cancellationToken) =>
+        ExecuteAsync(
+            _sql.RemoveExpired,
+            [("@cluster", cluster), ("@grace", (long)grace.TotalMilliseconds)],
+            cancellationToken
+        );
+
+    private static (string Name, object)[] Numbered(string prefix, IEnumerable<string> values) =>
+        [.. values.Select((value, index) => ($"{prefix}{index}", (object)value))];
 
     private static (string, object)[] KeyOf(SeedRegistration own) =>
         [("@cluster", own.Cluster), ("@address", own.EndPoint.ToString()), ("@machine", own.Machine)];

@@ -8,7 +8,7 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
 {
-    /// <summary>The most rows that a member reads, the most recently renewed first, so that its work does not grow with the cluster.</summary>
+    /// <summary>The most rows that a member reads, so that its work does not grow with the cluster.</summary>
     public const int MaxRows = 32;
 
     private const string OwnRow = "cluster_name = @cluster AND address = @address AND machine = @machine";
@@ -40,9 +40,9 @@ internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
 
     public string Remove => $"DELETE FROM {table} WHERE {OwnRow}{Commit}";
 
-    /// <summary>Deletes the expired rows of one cluster, and after a day those of clusters that no longer run.</summary>
+    /// <summary>Deletes the rows of one cluster that have been expired for <c>@grace</c> milliseconds, and after a day those of clusters that no longer run.</summary>
     public string RemoveExpired =>
-        $"DELETE FROM {table} WHERE (cluster_name = @cluster AND expires_at < {Now}) OR expires_at < {Now} - {TimeSpan.MillisecondsPerDay}{Commit}";
+        $"DELETE FROM {table} WHERE (cluster_name = @cluster AND expires_at < {Now} - @grace) OR expires_at < {Now} - {TimeSpan.MillisecondsPerDay}{Commit}";
 
     // A server of MySQL may have autocommit off, and would undo the statement when its connection returns to the pool.
     private string Commit => kind == SeedDatabaseKind.MySql ? "; COMMIT" : "";
@@ -84,14 +84,18 @@ internal sealed class SeedStatements(SeedDatabaseKind kind, string table)
             ),
         };
 
-    /// <summary>Selects the address, the machine and the remaining milliseconds of the clusters that these parameters name.</summary>
-    public string Select(IEnumerable<string> clusterParameters)
+    /// <summary>Selects the address, the machine and the remaining milliseconds of the rows of some clusters.</summary>
+    /// <param name="clusterParameters">The parameters that name the clusters.</param>
+    /// <param name="addressParameters">The parameters that name the addresses whose rows come first. The most recently renewed rows follow.</param>
+    public string Select(IEnumerable<string> clusterParameters, IEnumerable<string> addressParameters)
     {
         var limit =
             kind == SeedDatabaseKind.SqlServer
                 ? $"OFFSET 0 ROWS FETCH NEXT {MaxRows} ROWS ONLY"
                 : $"LIMIT {MaxRows}";
         var clusters = string.Join(", ", clusterParameters);
-        return $"SELECT address, machine, expires_at - {Now} FROM {table} WHERE cluster_name IN ({clusters}) AND {ExactName} IN ({clusters}) ORDER BY expires_at DESC {limit}";
+        var addresses = string.Join(", ", addressParameters);
+        var known = addresses.Length == 0 ? "" : $"CASE WHEN address IN ({addresses}) THEN 0 ELSE 1 END, ";
+        return $"SELECT address, machine, expires_at - {Now} FROM {table} WHERE cluster_name IN ({clusters}) AND {ExactName} IN ({clusters}) ORDER BY {known}expires_at DESC {limit}";
     }
 }

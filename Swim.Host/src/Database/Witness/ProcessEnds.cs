@@ -62,6 +62,29 @@ internal sealed class ProcessEnds(IMemberContext member)
             || Judge(process) == Verdict.Ended
         );
 
+    /// <summary>
+    /// R22.17: whether a silent process is lost, by the member's own evidence or because the witness has long shown no renewal of its row. The caller must call
+    /// <see cref="Inquire"/> while it waits for that.
+    /// </summary>
+    public bool IsLost(NodeIdentity process, MemberView view)
+    {
+        var row = _witness.Rows.GetValueOrDefault(process);
+        return !IsStrict
+            && row is not { IsRenewed: true }
+            && view.Snapshot!.StandingOf(process) != Standing.Active
+            && (view.Lost.Contains(process) || UnrenewedFor(process, row, view) >= LostMembers.EvidenceTime);
+    }
+
+    /// <summary>Asks the seeds, the machine and the witness about a silent process.</summary>
+    public void Inquire(NodeIdentity process)
+    {
+        if (!IsStrict)
+        {
+            member.InquireAbout(process);
+            _witness.Watch();
+        }
+    }
+
     /// <inheritdoc cref="MemberRemovals.CoverProcess"/>
     public bool IsRemoved(NodeIdentity process) =>
         member.Snapshot is { } snapshot && MemberRemovals.CoverProcess(snapshot, process);
@@ -114,6 +137,17 @@ internal sealed class ProcessEnds(IMemberContext member)
 
         return true;
     }
+
+    /// <summary>A missing row counts only for a process that is known to use the witness, and only while the table can be read.</summary>
+    private TimeSpan? UnrenewedFor(NodeIdentity process, WatchedRow? row, MemberView view) =>
+        row?.UnchangedFor
+        ?? (
+            _witness.LastRead is not null
+            && view.Silences.GetValueOrDefault(process) is { } silence
+            && MemberWitness.IsUsedBy(view.Snapshot!.GetMetadata(process))
+                ? member.Clock.GetElapsedTime(silence.Since)
+                : null
+        );
 
     private Verdict Judge(NodeIdentity process)
     {

@@ -18,6 +18,9 @@ internal sealed class Checkup(
     /// <summary>How long a member takes at most for its report.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(3);
 
+    /// <summary>The call by which the doctor has a member that forwards requests test the HTTP ports of its peers. The reply is a <see cref="CheckupReport"/>.</summary>
+    public const string HttpCallName = "swim.forwarding.checkup/1";
+
     // The most peers that one member tests. If all members report, each is tested equally often, and the cost per member does not grow with the cluster.
     private const int MaxTried = 16;
     private const int MaxWaitingAskers = 16;
@@ -94,24 +97,32 @@ internal sealed class Checkup(
         }
     }
 
-    /// <summary>Chooses the peers to test, which are those that follow this member in the order of addresses.</summary>
+    /// <summary>Chooses the peers to test, which are those that follow a member in the order of addresses.</summary>
+    public static IEnumerable<NodeIdentity> ChoosePeers(NodeIdentity own, IEnumerable<NodeIdentity> peers)
+    {
+        return peers
+            .OrderBy(other => Position(other).CompareTo(Position(own)) < 0)
+            .ThenBy(Position)
+            .Take(MaxTried);
+
+        static (UInt128, int) Position(NodeIdentity identity) => (identity.AddressBits, identity.Port);
+    }
+
     private void ChooseMembers()
     {
-        var own = Position(member.Identity);
         var carriers = FailedCarriers.Udp | (member.Options.Streams ? FailedCarriers.Tcp : 0);
-        var following = member
-            .Snapshot.Members.Select(record => record.Identity)
-            .OrderBy(other => Position(other).CompareTo(own) < 0)
-            .ThenBy(Position);
 
-        foreach (var other in following.Take(MaxTried))
+        foreach (
+            var other in ChoosePeers(
+                member.Identity,
+                member.Snapshot.Members.Select(record => record.Identity)
+            )
+        )
         {
             _unanswered[other] = carriers;
         }
 
         _tried = _unanswered.Count;
-
-        static (UInt128, int) Position(NodeIdentity identity) => (identity.AddressBits, identity.Port);
     }
 
     private void Report()

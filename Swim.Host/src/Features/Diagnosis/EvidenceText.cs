@@ -112,6 +112,6 @@ internal static class EvidenceText
         Listed([.. members.Select(member => member.EndPoint.ToString())]);
 
     /// <summary>As in <c>a, b and c</c>.</summary>
-    private static string Listed(List<string> names) =>
+    public static string Listed(List<string> names) =>
         names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
 }

@@ -30,6 +30,15 @@ internal sealed class HintBoard(HostedMember member) : Feature
         }
     }
 
+    /// <summary>Counts the hints for their gauge. Every kind is listed, so that its time series returns to 0 when its problem ends.</summary>
+    public (string Kind, int Count)[] CountByKind()
+    {
+        var current = Read().ToLookup(hint => hint.Kind);
+        return Array.ConvertAll(Enum.GetValues<SwimHintKind>(), kind =>
+            (AttributeValues.Of(kind), current[kind].Count())
+        );
+    }
+
     /// <summary>Gives a hint about this member that stands until it is given again without a text.</summary>
     public void Set(SwimHintKind kind, string subject, string? text, DateTimeOffset? now = null)
     {
@@ -144,11 +153,11 @@ internal sealed class HintBoard(HostedMember member) : Feature
             case SwimHintKind.NoSeeds:
                 Log.BeginsCluster(member.Logger, text);
                 break;
-            // Events, checks, channels, jobs, files and the key ring have entries of their own in the log.
+            // Events, checks, channels, jobs, files, the key ring and admission have entries of their own in the log.
             case SwimHintKind.CheckFailed or SwimHintKind.TcpBlocked:
             case SwimHintKind.AddressConflict or SwimHintKind.LostLink:
             case SwimHintKind.JobWaits or SwimHintKind.NotSaved or SwimHintKind.BadKeys:
-            case SwimHintKind.LoginsAtRisk:
+            case SwimHintKind.LoginsAtRisk or SwimHintKind.NotAdmitted:
                 break;
             default:
                 Log.Hint(member.Logger, text, kind);

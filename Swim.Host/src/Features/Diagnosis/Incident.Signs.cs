@@ -64,13 +64,14 @@ internal sealed partial record Incident
         && piece.Witnesses.Contains(Downs[^1].Member)
         && !Around.Any(own => own.Kind == EvidenceKind.OwnSendFailure && own.Observer == piece.Observer);
 
-    /// <summary>Whether it was declared Down because its port was closed (R14.12).</summary>
+    /// <summary>Whether it was suspected or declared Down because its port was closed (R14.12, R14.13).</summary>
     public bool HadClosedPort => Around.Any(IsClosedPort);
 
     /// <summary>Whether this piece says so.</summary>
     public bool IsClosedPort(SwimEvidence piece) =>
         piece.Kind == EvidenceKind.OwnClosedPortReport
-        && Downs.Any(down => down.Time == piece.Time && piece.Witnesses.Contains(down.Member));
+        && Downs.Count > 0
+        && About.Any(change => change.Time == piece.Time && piece.Witnesses.Contains(change.Member));
 
     /// <summary>The isolation of a member that holds it to be Down, if no member that does heard any other.</summary>
     public Isolation? LoneAccuser =>

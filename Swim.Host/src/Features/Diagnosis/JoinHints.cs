@@ -33,14 +33,9 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
         board.Set(
             SwimHintKind.NoSeeds,
             "",
-            (hasSeeds, member.Seeds.Known.LeadingBack) switch
-            {
-                (false, [var seed, ..]) =>
-                    $"The seed {seed.EndPoint} leads back to this member, so it begins a cluster of its own. If other instances run behind that address, turn off the session affinity of its load balancer, or let Seeds name all instances.",
-                (false, _) =>
-                    $"This member has no seeds to ask, so it begins a cluster of its own. Others can join it at {member.Identity.EndPoint}. To join a cluster, set Seeds to the address of one of its members.",
-                _ => null,
-            }
+            hasSeeds == false
+                ? $"This member has no seeds to ask, so it begins a cluster of its own. Others can join it at {member.Identity.EndPoint}. To join a cluster, set Seeds to the address of one of its members."
+                : null
         );
 
     /// <summary>This member knows no other, and asked these seeds.</summary>
@@ -240,7 +235,7 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
             ),
             _ when _seenFrom.Port != 0 => (SwimHintKind.WrongAddress, Trouble.WrongAddress(Unheard).Text),
             _ when RecentAnswer is { } own && member.Seeds.HaveAllReturned => NoAnswer(
-                $"The seed {own.Seed?.EndPoint} leads back to this member, and no other member has answered ({SeedNames}). The first instance of a service waits for AloneAfter. If others run, check that this member has their ClusterName and keys, and that they reach it at {member.Identity.EndPoint}."
+                $"The seed {own.Seed?.EndPoint} leads back to this member, and no other member has answered ({SeedNames}). If others run, check that this member has their ClusterName and keys, and that they reach it at {member.Identity.EndPoint}."
             ),
             _ => NoAnswer(
                 $"No seed answers ({SeedNames}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {member.Identity.EndPoint}? If it does not, set Advertise."

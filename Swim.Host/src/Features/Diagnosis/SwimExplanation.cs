@@ -51,6 +51,14 @@ public sealed class SwimExplanation
         IPEndPoint member,
         IEnumerable<SwimEvidence> evidence,
         IEnumerable<SwimHint>? hints = null
+    ) => OfSources(member, evidence, hints, sources: []);
+
+    /// <summary>Explains the same for an operator. If nothing is wrong, the summary names the sources, which are addresses of members and files of recordings.</summary>
+    internal static SwimExplanation OfSources(
+        IPEndPoint member,
+        IEnumerable<SwimEvidence> evidence,
+        IEnumerable<SwimHint>? hints,
+        IReadOnlyList<string> sources
     )
     {
         ArgumentNullException.ThrowIfNull(member);
@@ -78,7 +86,7 @@ public sealed class SwimExplanation
         {
             return new(
                 member,
-                new(SwimCause.None, now.Count > 0 ? now[0].Text : NothingKnown(member, all)),
+                new(SwimCause.None, now.Count > 0 ? now[0].Text : NothingKnown(member, all, sources)),
                 now,
                 []
             );
@@ -99,7 +107,11 @@ public sealed class SwimExplanation
     }
 
     /// <summary>Says why, if the only witness is alone; and otherwise where there was trouble, the latest first.</summary>
-    private static string NothingKnown(IPEndPoint member, List<SwimEvidence> all)
+    private static string NothingKnown(
+        IPEndPoint member,
+        List<SwimEvidence> all,
+        IReadOnlyList<string> sources
+    )
     {
         if (
             all.FindLast(piece => piece.Kind is EvidenceKind.OwnIsolation or EvidenceKind.OwnContact)
@@ -115,7 +127,10 @@ public sealed class SwimExplanation
             .Select(piece => piece.Member.EndPoint)
             .Distinct();
         var elsewhere = others.Any() ? $" There was trouble with {string.Join(", ", others.Take(5))}." : "";
-        return $"No problem is known with {member}.{elsewhere}";
+        return sources.Count == 0
+            ? $"The given observations show no problem with {member}.{elsewhere}"
+            : $"The observations of {EvidenceText.Listed([.. sources])} show no problem with {member}.{elsewhere} "
+                + "A member knows only what it has observed since it started, so run 'swim doctor' to check the whole cluster.";
     }
 }
 

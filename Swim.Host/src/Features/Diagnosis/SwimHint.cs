@@ -47,7 +47,7 @@ public sealed record SwimHint(
     internal int Rank =>
         IsOfIsolation ? 0
         : IsCause ? 1
-        : Kind == SwimHintKind.Stranger ? 2
+        : Kind is SwimHintKind.Stranger or SwimHintKind.NotAdmitted ? 2
         : Kind == SwimHintKind.NoSeeds ? 4
         : 3;
 

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Ends the stage <see cref="LifeStage.Seeking"/> of a member that finds no cluster. The members that it finds in this stage were there
-/// before it, whatever the clocks say: if their generations lie in its future, it tells all that it ranks behind them.
+/// Ends the stage <see cref="LifeStage.Seeking"/> of a member that finds no cluster, so that its messages no longer wait. The members that it finds in
+/// this stage were there before it, whatever the clocks say: if their generations lie in its future, it tells all that it ranks behind them.
 /// </summary>
 internal sealed class Arrival : Feature
 {
@@ -12,15 +12,16 @@ internal sealed class Arrival : Feature
     private const int MeetingPeriods = 3;
 
     private readonly HostedMember _member;
-    private bool _knowsSeeds;
-    private bool _ignoresLaterSeeds;
     private long _meetsUntil;
     private bool _hasTraitsToSay;
 
     public Arrival(HostedMember member)
     {
         _member = member;
-        var aloneAt = member.Seeds.AloneAt;
+        var aloneAt =
+            member.Seeds.AloneAt == MemberClock.Never
+                ? member.Clock.After(SeedCensus.Patience)
+                : member.Seeds.AloneAt;
         _meetsUntil = member.Seeds.HasSources ? Math.Max(aloneAt, AfterMeeting) : 0;
         DueAt = member.Life.Now.Stage == LifeStage.Seeking ? aloneAt : MemberClock.Never;
     }
@@ -37,16 +38,6 @@ internal sealed class Arrival : Feature
         else if (finding is Finding.NoSeedRuns)
         {
             End();
-        }
-        else if (finding is Finding.SeedsAsked)
-        {
-            _knowsSeeds = _member.Seeds.Lookups.HaveEndedOnce;
-            ServeUnlessSeedIsAwaited();
-        }
-
-        if (finding is Finding.NoSeedRuns or Finding.SeedsChanged && !_member.Seeds.IsAwaited)
-        {
-            ServeUnlessSeedIsAwaited();
         }
     }
 
@@ -104,20 +95,6 @@ internal sealed class Arrival : Feature
         if (_member.Life.Now.Stage == LifeStage.Seeking)
         {
             _member.Life.Become(LifeStage.Alone);
-            ServeUnlessSeedIsAwaited();
-        }
-    }
-
-    /// <summary>
-    /// R17.12: a new instance whose seeds do not let it in must not look ready, because a deployment would then stop the old ones. That holds for
-    /// all seeds of its first lookup, even if that lookup outlasts <see cref="SwimNodeOptions.AloneAfter"/>.
-    /// </summary>
-    private void ServeUnlessSeedIsAwaited()
-    {
-        if (!_ignoresLaterSeeds)
-        {
-            _member.Life.ServeAlone(awaitsSeed: _member.Seeds.IsAwaited);
-            _ignoresLaterSeeds = _knowsSeeds && _member.Life.Now.CanServe;
         }
     }
 }

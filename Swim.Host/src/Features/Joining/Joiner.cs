@@ -46,6 +46,11 @@ internal sealed class Joiner : Feature
         {
             Reconsider();
         }
+        else if (occurred.Kind == SwimEventKind.MemberSuspected && !Lookups.Addresses.Any(ReachesAlive))
+        {
+            // R17.12: a successor at another address waits only briefly to be found.
+            Lookups.Refresh();
+        }
     }
 
     public override void Noticed(Finding finding)
@@ -57,14 +62,6 @@ internal sealed class Joiner : Feature
         else if (finding is Finding.SeedsWanted)
         {
             Lookups.Refresh();
-        }
-    }
-
-    public override void LifeChanged(Life before, Life after)
-    {
-        if (before.Stage == LifeStage.Seeking && after.Stage == LifeStage.Alone && Seeds.HasSelf)
-        {
-            Reconsider();
         }
     }
 
@@ -91,17 +88,18 @@ internal sealed class Joiner : Feature
         }
     }
 
-    /// <summary>Also when the last seed goes: it may come back knowing no member, and would be a cluster of its own until the next refresh.</summary>
+    /// <summary>Also when the last seed goes, even if its name has gone first: it may come back knowing no member, and would found a cluster of its own.</summary>
     private bool NeedsSeeds(in SwimEvent<NodeIdentity> occurred) =>
         occurred.Kind == SwimEventKind.Idle
         || (
             occurred.Kind == SwimEventKind.MemberDown
             && _progress.Phase == JoinPhase.Resting
             && !Lookups.Addresses.Any(ReachesActive)
-            && Seeds.LeadsTo(occurred.Identity)
         );
 
     private bool ReachesActive(NodeIdentity seed) => Seeds.MemberAt(seed)?.IsActive == true;
+
+    private bool ReachesAlive(NodeIdentity seed) => Seeds.MemberAt(seed)?.Status == MemberStatus.Alive;
 
     private void Reconsider()
     {
@@ -129,7 +127,9 @@ internal sealed class Joiner : Feature
 
     private void Decide(NodeIdentity[] seeds, SwimSnapshot<NodeIdentity> snapshot)
     {
-        var view = new JoinView(snapshot.ConnectionState, snapshot.Members.Count, seeds.Any(ReachesActive));
+        // R17.12: a member that has met only others that wait keeps looking for their cluster.
+        var hasFound = _member.Life.Now.Admission == Admission.Admitted && seeds.Any(ReachesActive);
+        var view = new JoinView(snapshot.ConnectionState, snapshot.Members.Count, hasFound);
         (var decision, _progress) = JoinPolicy.decide(_settings, view, _progress);
         DueAt = _member.Clock.After(decision.Wait);
 

@@ -101,7 +101,9 @@ internal sealed class ClusterKeys(HostedMember member) : Feature
             return;
         }
 
-        if (KeyRing.Read(item, Rotation.State.Accepted) is { } ring && Rotation.TryTakeUp(ring))
+        var isJoining = !member.Life.Now.HasJoined && item.Owner != member.Identity;
+
+        if (KeyRing.Read(item, Rotation.State.Accepted) is { } ring && Rotation.TryTakeUp(ring, isJoining))
         {
             Follow();
         }

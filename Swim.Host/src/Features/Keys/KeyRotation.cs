@@ -87,9 +87,11 @@ internal sealed class KeyRotation(
     }
 
     /// <summary>Takes up a later ring. Not if that makes too many keys, which no operator can bring about.</summary>
-    public bool TryTakeUp(KeyRing ring)
+    /// <param name="isJoining">Whether the ring is news from before this member's join, because gossip can overtake the keys that follow a Hello.</param>
+    public bool TryTakeUp(KeyRing ring, bool isJoining = false)
     {
         var next = _state.TakeUp(ring);
+        _joinedAt = isJoining && next.IsPossible ? clock.GetTimestamp() : _joinedAt;
         return next.IsPossible && Become(next);
     }
 

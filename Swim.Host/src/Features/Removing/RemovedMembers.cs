@@ -20,10 +20,9 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
     /// <exception cref="InvalidOperationException">The member is this one, or is active.</exception>
     public NodeIdentity Remove(string nameOrAddress)
     {
-        // R25.3: a strict member may still wait for a process whose leave it missed, that was replaced at its address, or that is forgotten.
+        // R25.3: a lease or a cache may still wait for a process whose leave it missed, that was replaced at its address, or that is forgotten.
         if (
-            member.Options.StrictGuarantees
-            && NodeIdentity.TryParse(nameOrAddress, out var former)
+            NodeIdentity.TryParse(nameOrAddress, out var former)
             && member.Snapshot.StandingOf(former) is Standing.Left or Standing.Replaced or Standing.Unknown
         )
         {
@@ -136,10 +135,7 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
 
         try
         {
-            if (
-                member.Options.StrictGuarantees
-                && present.RemoveAll(one => one.Identity == member.Identity) > 0
-            )
+            if (present.RemoveAll(one => one.Identity == member.Identity) > 0)
             {
                 member.Instance.SetState(key, MemberRemovals.Encode(present), member.Runtime);
             }

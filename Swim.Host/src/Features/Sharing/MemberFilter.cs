@@ -27,4 +27,13 @@ public sealed class MemberFilter
         return (Names.Count == 0 || (metadata.Name is { } name && Names.Contains(name)))
             && Tags.All(tag => metadata.Tags.TryGetValue(tag.Key, out var value) && value == tag.Value);
     }
+
+    /// <summary>The members whose answers a query awaits, with the local member. A member whose metadata has not arrived yet may match.</summary>
+    internal IEnumerable<NodeIdentity> AskedIn(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var all = snapshot.Members.Select(other => other.Identity).Append(snapshot.Identity);
+        return MatchesAll ? all : all.Where(member => MayMatch(snapshot.GetMetadata(member)));
+
+        bool MayMatch(MemberMetadata metadata) => metadata == MemberMetadata.None || Matches(metadata);
+    }
 }

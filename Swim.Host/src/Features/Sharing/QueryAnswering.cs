@@ -15,6 +15,14 @@ internal sealed class QueryAnswering(HostedMember member, Action<Action<ReadOnly
 
     private const int MaxRunning = 16;
 
+    // A query reaches all members almost at once, and a socket's usual buffer holds about 256 datagrams. So the answers of further members than these are
+    // spread out.
+    private const int MaxAnswersAtOnce = 128;
+    private static readonly TimeSpan AnswerSpacing = TimeSpan.FromMicroseconds(200);
+
+    private readonly PriorityQueue<(SharedItem<NodeIdentity> Asked, QueryFormat Query), long> _delayed =
+        new();
+
     private readonly Queue<(SharedItem<NodeIdentity> Asked, AnswerQuery Errand, long Until)> _waiting = [];
 
     // These need no handler, so they are answered however busy the application is.
@@ -31,18 +39,13 @@ internal sealed class QueryAnswering(HostedMember member, Action<Action<ReadOnly
             return;
         }
 
-        if (query.Name == SwimNodeOptions.PingQuery)
+        if (_delayed.Count < member.Options.EventQueueCapacity && DelayOf(query) is { Ticks: > 0 } delay)
         {
-            _pings.Enqueue(item);
+            _delayed.Enqueue((item, query), member.Clock.After(delay));
         }
-        else if (query.Name == CheckupQueryName && BeliefsFormat.IsAsked(query.Payload.Span, member.Identity))
+        else
         {
-            beginCheckup(report => Answer(item, CheckupQueryName, report, null));
-        }
-        else if (HandlerOf(query) is { } handler && _waiting.Count < member.Options.EventQueueCapacity)
-        {
-            var errand = new AnswerQuery(handler, new(query.Name, query.Payload, item.Owner), query.Timeout);
-            _waiting.Enqueue((item, errand, member.Clock.After(query.Timeout)));
+            Accept(item, query);
         }
 
         DueAt = 0;
@@ -50,6 +53,18 @@ internal sealed class QueryAnswering(HostedMember member, Action<Action<ReadOnly
 
     public override void Tick()
     {
+        while (_delayed.TryPeek(out var delayed, out var dueAt))
+        {
+            if (member.Clock.Now < dueAt)
+            {
+                DueAt = dueAt;
+                break;
+            }
+
+            _delayed.Dequeue();
+            Accept(delayed.Asked, delayed.Query);
+        }
+
         while (_pings.TryDequeue(out var ping))
         {
             Answer(ping, SwimNodeOptions.PingQuery, default, null);
@@ -68,6 +83,33 @@ internal sealed class QueryAnswering(HostedMember member, Action<Action<ReadOnly
                 (_running, DueAt) = (_running - 1, 0);
                 Answer(next.Asked, next.Errand.Query.Name, answer, fault);
             }
+        }
+    }
+
+    /// <summary>R17.3: returns this member's turn among the answers, which follows from its address.</summary>
+    private TimeSpan DelayOf(QueryFormat query)
+    {
+        var spread = Math.Max(member.Snapshot.Members.Count - MaxAnswersAtOnce, 0) * AnswerSpacing;
+
+        // The multiplication spreads the hashes of addresses that differ only in their ports.
+        var share = (uint)member.Identity.GetAddressHashCode() * 2654435769u / (double)uint.MaxValue;
+        return share * (spread < query.Timeout / 2 ? spread : query.Timeout / 2);
+    }
+
+    private void Accept(SharedItem<NodeIdentity> item, QueryFormat query)
+    {
+        if (query.Name == SwimNodeOptions.PingQuery)
+        {
+            _pings.Enqueue(item);
+        }
+        else if (query.Name == CheckupQueryName && BeliefsFormat.IsAsked(query.Payload.Span, member.Identity))
+        {
+            beginCheckup(report => Answer(item, CheckupQueryName, report, null));
+        }
+        else if (HandlerOf(query) is { } handler && _waiting.Count < member.Options.EventQueueCapacity)
+        {
+            var errand = new AnswerQuery(handler, new(query.Name, query.Payload, item.Owner), query.Timeout);
+            _waiting.Enqueue((item, errand, member.Clock.After(query.Timeout)));
         }
     }
 

@@ -15,18 +15,13 @@ internal sealed class QueryAsking(HostedMember member) : Feature
     {
         // It is delivered here before this call returns.
         member.Writes.Publish(QueryFormat.EventName, content);
-        var (query, snapshot) = (QueryFormat.Decode(content)!, member.Snapshot);
-        var all = snapshot.Members.Select(other => other.Identity).Append(snapshot.Identity);
-        var awaited = all.Where(other => query.Filter.MatchesAll || MayMatch(snapshot.GetMetadata(other)))
-            .ToHashSet();
+        var query = QueryFormat.Decode(content)!;
+        var awaited = query.Filter.AskedIn(member.Snapshot).ToHashSet();
         var endsAt = member.Clock.After(awaited.Count == 0 ? TimeSpan.Zero : query.Timeout);
         _pending[_lastDelivered] = new Pending(member.Clock.Now, endsAt, awaited, [], answered);
         _ends.Add((endsAt, _lastDelivered));
         DueAt = _ends.Min.At;
         return _lastDelivered;
-
-        // One whose metadata is not known yet may match.
-        bool MayMatch(MemberMetadata said) => said == MemberMetadata.None || query.Filter.Matches(said);
     }
 
     public void End(ulong query)

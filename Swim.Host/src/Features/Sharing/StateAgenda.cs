@@ -3,6 +3,9 @@ namespace Swim.Host;
 /// <summary>States in the order of a time, one for each key: so never more than the table has, however often a key is set.</summary>
 internal sealed class StateAgenda
 {
+    /// <summary>The most states that one call of the member handles, so that the call stays short.</summary>
+    public const int Batch = 1024;
+
     private readonly Dictionary<string, Entry> _byKey = new(StringComparer.Ordinal);
     private readonly SortedSet<Entry> _byTime = new(
         Comparer<Entry>.Create(
@@ -12,6 +15,8 @@ internal sealed class StateAgenda
                     : string.CompareOrdinal(one.State.Key, other.State.Key)
         )
     );
+
+    public int Count => _byKey.Count;
 
     public long Earliest => _byTime.Min?.At ?? MemberClock.Never;
 
@@ -43,9 +48,9 @@ internal sealed class StateAgenda
         && entry.State.Version == state.Version
         && entry.At <= until;
 
-    /// <summary>The earliest up to that time; no more than keep a call of the member short.</summary>
+    /// <summary>The earliest up to that time, at most a <see cref="Batch"/>.</summary>
     public List<SharedItem<NodeIdentity>> Until(long time) =>
-        [.. _byTime.TakeWhile(entry => entry.At <= time).Take(1024).Select(entry => entry.State)];
+        [.. _byTime.TakeWhile(entry => entry.At <= time).Take(Batch).Select(entry => entry.State)];
 
     private sealed record Entry(long At, SharedItem<NodeIdentity> State);
 }

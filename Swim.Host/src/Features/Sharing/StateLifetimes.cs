@@ -67,6 +67,7 @@ internal sealed class StateLifetimes(HostedMember member) : Feature, ILifetimes
             return;
         }
 
+        var earlier = _stages.Find(item.Key, item.Version);
         _stages.Remove(item.Key);
 
         if (StateMark.Of(item) is { Stage: < StateMark.LastStage, Milliseconds: > 0 } mark)
@@ -76,6 +77,12 @@ internal sealed class StateLifetimes(HostedMember member) : Feature, ILifetimes
                 item,
                 member.Clock.Now + (lifetime * (Next(mark).Stage - mark.Stage) / StateMark.LastStage)
             );
+
+            // A stage can arrive late, so this member keeps its own count if that is further along.
+            if (earlier is { } own && StateMark.Of(own.State)!.Value with { Stage = mark.Stage } == mark)
+            {
+                Shorten(item.Key, item.Version, RemainingOf(own));
+            }
         }
 
         DueAt = _stages.Earliest;
@@ -85,13 +92,15 @@ internal sealed class StateLifetimes(HostedMember member) : Feature, ILifetimes
     {
         foreach (var state in _stages.Until(member.Clock.Now))
         {
+            var remaining = RemainingOf(state.Key, state.Version)!.Value;
             _stages.Remove(state.Key);
-            var next = Next(StateMark.Of(state)!.Value);
+            var next = Reached(StateMark.Of(state)!.Value, remaining);
             var later =
                 next.Stage == StateMark.LastStage
                     ? RemovalOf(state.Key, state.Version)
                     : new(state.Kind, state.Key, OwnerOf(next), state.Version, state.Length, state.Content);
             member.Instance.Restate(later, member.Runtime);
+            Shorten(state.Key, state.Version, remaining);
         }
 
         DueAt = _stages.Earliest;
@@ -101,6 +110,13 @@ internal sealed class StateLifetimes(HostedMember member) : Feature, ILifetimes
     {
         var stages = Math.Ceiling(StateMark.LastStage * Restating.TotalMilliseconds / mark.Milliseconds);
         return mark with { Stage = (byte)Math.Min(StateMark.LastStage, mark.Stage + stages) };
+    }
+
+    /// <summary>The stage that follows a mark: the next stage, or a later stage if the process has stood still for longer.</summary>
+    private static StateMark Reached(StateMark mark, TimeSpan remaining)
+    {
+        var passed = StateMark.LastStage * (1 - (remaining.TotalMilliseconds / mark.Milliseconds));
+        return mark with { Stage = (byte)Math.Clamp(passed, Next(mark).Stage, StateMark.LastStage) };
     }
 
     private TimeSpan RemainingOf((SharedItem<NodeIdentity> State, long At) stage)

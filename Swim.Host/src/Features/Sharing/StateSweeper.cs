@@ -6,6 +6,9 @@ namespace Swim.Host;
 /// </summary>
 internal sealed class StateSweeper(HostedMember member, RemovedStates removed, QueryAsking asking) : Feature
 {
+    /// <summary>How many of the latest removals stay while the table has room, for a member that is cut off and still has their values.</summary>
+    public const int Lasting = SharedItem.MaxItems / 16;
+
     private const int QuickTries = 3;
 
     // For the envelope, and the heads of packet, item and query.
@@ -20,12 +23,15 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
     private readonly HashSet<NodeIdentity> _confirmed = [];
     private List<SharedItem<NodeIdentity>> _list = [];
     private bool _hasAsked;
+    private bool _isBehind;
     private int _tries;
     private long _shortUntil;
 
+    private bool HasRoom => member.Snapshot.StateCount <= SharedItem.MaxItems / 4;
+
     /// <summary>Removals that came up to this time may be forgotten.</summary>
     private long Horizon =>
-        member.Snapshot.StateCount <= SharedItem.MaxItems / 4 ? member.Clock.Now - KeptWithRoom.Ticks
+        HasRoom ? member.Clock.Now - KeptWithRoom.Ticks
         : member.Clock.Now < removed.WaitsUntil ? member.Clock.Now - RemovedStates.Absence.Ticks
         : member.Clock.Now;
 
@@ -61,18 +67,44 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
 
         if (_list.Count == 0)
         {
-            (_list, _tries) = (removed.Kept.Until(Horizon), 0);
+            (_list, _tries) = (ListForgettable(), 0);
+            _isBehind = _list.Count == StateAgenda.Batch;
             _confirmed.Clear();
         }
 
+        if (_list.Count == 0)
+        {
+            return Period;
+        }
+
+        var listed = _list.Count;
         var isLong = member.Options.Streams && member.Clock.Now >= _shortUntil;
         _list = RemovalsFormat.Fitting(
             _list,
             (isLong ? SharedItem.MaxLength : member.Options.Config.MaxPacketSize) - Overhead
         );
+        _isBehind |= _list.Count < listed;
         asking.Ask(RemovalsFormat.Encode(RemovalsFormat.Confirm, _list), Answered);
         _hasAsked = true;
         return null;
+    }
+
+    private List<SharedItem<NodeIdentity>> ListForgettable()
+    {
+        var horizon = Horizon;
+
+        // The versions give the order, because a member that has joined got all removals at once.
+        return HasRoom
+            ?
+            [
+                .. removed
+                    .Kept.All.OrderBy(one => one.State.Version)
+                    .Take(removed.Kept.Count - Lasting)
+                    .Where(one => one.At <= horizon)
+                    .Take(StateAgenda.Batch)
+                    .Select(one => one.State),
+            ]
+            : removed.Kept.Until(horizon);
     }
 
     private void Answered(QueryAnswer? answer)
@@ -110,7 +142,7 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
         }
 
         // Soon if it is behind; otherwise a list has time to grow.
-        return removed.Kept.Earliest < Horizon - (2 * Period.Ticks) ? Period / 50 : Period;
+        return _isBehind ? Period / 50 : Period;
     }
 
     private bool IsOldest() =>

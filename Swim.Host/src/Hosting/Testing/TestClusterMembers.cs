@@ -60,6 +60,7 @@ internal sealed class TestClusterMembers
                     .. options.Seeds,
                     .. others.Select(other => SeedAddress.Parse($"{other.Node!.LocalEndPoint}")),
                 ],
+                IsUnlisted = Traffic.HasEnded,
                 Name = options.Name is { } wanted ? FreeName(wanted, others) : null,
             };
             var node = start(own);

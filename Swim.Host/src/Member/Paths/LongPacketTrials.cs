@@ -79,7 +79,7 @@ internal sealed class LongPacketTrials(HostedMember member, PathTable table) : F
     /// <summary>Handles a packet that came over a stream, and returns whether the packet belongs to a trial.</summary>
     public bool TryHandle(in PacketHeader<NodeIdentity> header, StreamConnection connection)
     {
-        if (connection.IsForTrial)
+        if (connection.DedicatedTo is not null)
         {
             // A member that has left gets a TurnUndead in place of an Ack.
             if (header.Kind is MessageKind.Ack or MessageKind.TurnUndead)

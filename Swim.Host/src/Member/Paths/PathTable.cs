@@ -32,7 +32,7 @@ internal sealed class PeerPath(NodeIdentity peer)
 
     public FailedDials Dials { get; } = new();
 
-    /// <summary>Whether the latest failed dial got no answer, as opposed to being refused.</summary>
+    /// <summary>Whether the latest failed dial got no answer, as opposed to being refused or rejected.</summary>
     public bool WasIgnored { get; private set; }
 
     /// <summary>When a frame was last given to the transport.</summary>
@@ -43,6 +43,12 @@ internal sealed class PeerPath(NodeIdentity peer)
 
     /// <summary>When the peer's machine last refused a connection.</summary>
     public long RefusedAt { get; private set; } = -1;
+
+    /// <summary>
+    /// Whether the latest answer to a dial was a firewall's rejection. A dial without an answer does not change this, because a firewall limits its ICMP
+    /// errors, and so leaves most packets of a busy sender unanswered.
+    /// </summary>
+    public bool IsTcpRejected { get; private set; }
 
     public LongPackets LongPackets { get; private set; }
 
@@ -94,10 +100,12 @@ internal sealed class PeerPath(NodeIdentity peer)
 
     public void OnRefusal(long now) => RefusedAt = now;
 
-    public void OnFailedDial(long now, bool isRefusal)
+    public void OnDialAnswer(bool isRejection) => IsTcpRejected = isRejection;
+
+    public void OnFailedDial(long now, bool isAnswered)
     {
         Dials.Add(now);
-        WasIgnored = !isRefusal;
+        WasIgnored = !isAnswered;
     }
 
     /// <summary>Returns whether a failed dial may be logged now, and allows that at most once a minute.</summary>

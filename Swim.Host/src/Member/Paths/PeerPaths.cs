@@ -47,6 +47,8 @@ internal sealed class PeerPaths : Feature
     private readonly PathTable _table = new();
     private readonly PortChecks _ports;
     private readonly LongPacketTrials _trials;
+    private readonly CrashWatch _crashes;
+    private readonly Watchers _watchers;
     private readonly Queue<(NodeIdentity To, StreamPurpose? Over)> _pings = [];
     private readonly HashSet<NodeIdentity> _unsent = [];
     private long? _lastDatagramAt;
@@ -57,9 +59,15 @@ internal sealed class PeerPaths : Feature
         _member = member;
         _ports = new(member, this, _table);
         _trials = new(member, _table);
+        _crashes = new(member, _ports);
+        _watchers = new(member);
+        Watch = new(member, _crashes);
     }
 
-    public Feature[] Features => [this, _ports, _trials];
+    public SuccessorWatch Watch { get; }
+
+    // The watch precedes the checks of crashes, so that an examination begins in the same tick.
+    public Feature[] Features => [this, _ports, _trials, _watchers, Watch, _crashes];
 
     /// <summary>Whether no datagram has come for a long time. The others may also be gone, or cut off.</summary>
     public bool HearsNoDatagrams => !HeardDatagramShortlyBefore(Now);
@@ -76,16 +84,11 @@ internal sealed class PeerPaths : Feature
     /// <inheritdoc cref="PortChecks.CheckEnded"/>
     public void CheckEnded(NodeIdentity other, Action ended) => _ports.CheckEnded(other, ended);
 
-    /// <inheritdoc cref="PortChecks.CheckCrashed"/>
-    public void CheckCrashed(NodeIdentity other, long probedAt, Action crashed) =>
-        _ports.CheckCrashed(other, probedAt, crashed);
-
     /// <inheritdoc cref="PortChecks.CheckPort"/>
     public void CheckPort(NodeIdentity other, Action<PortVerdict> judged) => _ports.CheckPort(other, judged);
 
-    /// <inheritdoc cref="PortChecks.CheckVacant"/>
-    public void CheckVacant(IReadOnlyList<NodeIdentity> seeds, Action<bool> judged) =>
-        _ports.CheckVacant(seeds, judged);
+    /// <inheritdoc cref="PortChecks.CheckSeed"/>
+    public void CheckSeed(NodeIdentity seed, Action<SeedPorts> judged) => _ports.CheckSeed(seed, judged);
 
     /// <summary>
     /// R16.10: returns whether a closed port can be believed. Where datagrams do not pass, the port of a running member may be reported as closed.
@@ -101,6 +104,7 @@ internal sealed class PeerPaths : Feature
     {
         if (observation == TcpObservation.Connected)
         {
+            NoteDial(other, DialEnd.Connected);
             _table.Find(other)?.Dials.Clear();
         }
         else if (observation == TcpObservation.Stuck)
@@ -111,23 +115,33 @@ internal sealed class PeerPaths : Feature
         _trials.RepeatVerdict(other);
     }
 
+    /// <summary>R16.10: records whether a firewall rejects TCP to an address.</summary>
+    public void NoteDial(NodeIdentity other, DialEnd end)
+    {
+        if (end == DialEnd.Rejected)
+        {
+            _table.FindOrAdd(other).OnDialAnswer(isRejection: true);
+        }
+        else if (end is DialEnd.Refused or DialEnd.Connected)
+        {
+            _table.Find(other)?.OnDialAnswer(isRejection: false);
+        }
+    }
+
     /// <summary>R16.9: records that a stream could not be connected, and logs the failure at most once a minute.</summary>
     public void NoteFailure(DialFailure failure)
     {
         var other = failure.Member;
+        NoteDial(other, failure.End);
 
         // The address of an Announce may have no member, so that failure is recorded only if a port check is waiting for it.
         var path = failure.Purpose == StreamPurpose.Announce ? _table.Find(other) : _table.FindOrAdd(other);
 
-        if (failure.IsRefusal)
+        if (failure.End == DialEnd.Refused)
         {
             path?.OnRefusal(Now);
             _ports.OnConnectionRefused();
             _member.Notice(new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, other));
-        }
-        else
-        {
-            _ports.OnConnectionIgnored();
         }
 
         if (
@@ -139,13 +153,14 @@ internal sealed class PeerPaths : Feature
             return;
         }
 
-        path.OnFailedDial(Now, failure.IsRefusal);
+        path.OnFailedDial(Now, isAnswered: failure.End is DialEnd.Refused or DialEnd.Rejected);
 
         if (failure.Purpose != StreamPurpose.Copy && path.TryWarn(Now))
         {
-            var advice = failure.IsRefusal
-                ? "Its process has ended, or a proxy or a firewall refuses the connection."
-                : "If it is up, do firewalls let TCP through to its port?";
+            var advice =
+                failure.End == DialEnd.Refused
+                    ? "Its process has ended, or a proxy or a firewall refuses the connection."
+                    : "If it is up, do firewalls let TCP through to its port?";
             Log.Unreachable(_member.Logger, other, failure.Reason, advice);
         }
     }
@@ -163,7 +178,18 @@ internal sealed class PeerPaths : Feature
             return;
         }
 
-        if (connection is not null)
+        if (connection is { DedicatedTo: StreamPurpose.Watch })
+        {
+            Watch.OnAnswer(header.Source, connection);
+        }
+        else if (
+            connection is { IsIncoming: true }
+            && header is { Kind: MessageKind.Ping, ProbeNumber: SuccessorWatch.PingNumber }
+        )
+        {
+            _watchers.Add(header.Source, connection);
+        }
+        else if (connection is not null)
         {
             NoteFrame(header, connection);
         }
@@ -203,7 +229,8 @@ internal sealed class PeerPaths : Feature
     /// <summary>R16.9: returns whether a frame may open a connection now. If not, the frame of an exchange is reported as failed a moment later.</summary>
     public bool TryDial(NodeIdentity to, StreamPurpose purpose)
     {
-        var path = _table.Find(to);
+        // A watch has its own connection, which says nothing about the streams of other frames.
+        var path = purpose == StreamPurpose.Watch ? null : _table.Find(to);
 
         if (
             Now >= (path?.Dials.RetryAt ?? 0)
@@ -307,6 +334,11 @@ internal sealed class PeerPaths : Feature
         if ((isFallback ? _table.FindOrAdd(header.Source) : _table.Find(header.Source)) is not { } path)
         {
             return;
+        }
+
+        if (!connection.IsIncoming)
+        {
+            path.OnDialAnswer(isRejection: false);
         }
 
         path.OnFrameHeard(Now);

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Swim.Host;
 
 /// <summary>What the check of a member's UDP port has shown.</summary>
@@ -7,11 +9,27 @@ internal enum PortVerdict
     Unknown,
     Closed,
 
-    /// <summary>A firewall of this machine has stopped the check.</summary>
-    Forbidden,
+    /// <summary>A firewall of this machine has stopped the check, or the port looks closed behind a firewall that rejects TCP.</summary>
+    Rejected,
 }
 
-/// <summary>R16.10: checks the UDP ports of other members, and decides what a closed port proves.</summary>
+/// <summary>What the check of a seed's UDP and TCP ports has shown.</summary>
+internal enum SeedPorts
+{
+    /// <summary>The check proves nothing, as when the machine does not answer or cannot be reached.</summary>
+    Silent,
+
+    /// <summary>No process runs there. The UDP port is closed, and TCP is reset, dropped or turned off.</summary>
+    Closed,
+
+    /// <summary>A firewall rejects the check, so a process may be running behind the firewall.</summary>
+    Rejected,
+
+    /// <summary>Something has accepted the TCP connection.</summary>
+    Open,
+}
+
+/// <summary>R16.10: checks the ports of other members and of seeds, and decides what a closed port proves.</summary>
 internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable table) : Feature
 {
     // The round trips to wait for an answer over a new stream: up to three, and one more for the time to handle them.
@@ -24,8 +42,11 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
     private readonly List<ClosedPort> _closed = [];
 
-    // Whether any connection of this member has failed without a refusal.
-    private bool _wasConnectionIgnored;
+    // The checks of UDP ports that wait for an answer, the earliest first.
+    private readonly List<UdpCheck> _udpChecks = [];
+
+    // The callbacks for seeds outside the allowed networks. They wait for the next tick, so that no caller is called back within its own call.
+    private readonly List<Action<SeedPorts>> _uncheckedSeeds = [];
 
     private long Now => member.Clock.Now;
 
@@ -43,7 +64,7 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         var beganAt = Now;
         var path = member.CanDoWithoutDatagrams ? table.FindOrAdd(other) : null;
         path?.OnUnansweredRequest();
-        CheckPort(other, Judge);
+        CheckUdp(other, Judge);
 
         void Judge(PortVerdict verdict)
         {
@@ -60,9 +81,8 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
     /// <summary>
     /// Checks the port of a member whose probe has failed, and calls back only if no process runs there. The port of a paused member looks closed too if the
-    /// port forwards only TCP, or if a firewall passes only the datagrams of known flows. So where streams pass, the member's machine must also have refused
-    /// the probe's stream (R16.5), because a machine still accepts connections for a paused process. A member whose connections get no answer at all
-    /// cannot wait for a refusal. One whose connections were only refused can, and its streams may work by now, as behind a late sidecar.
+    /// port forwards only TCP, or if a firewall passes only the datagrams of known flows. So the member's machine must also have refused the probe's stream
+    /// (R16.5), because a machine still accepts connections for a paused process.
     /// </summary>
     public void CheckCrashed(NodeIdentity other, long probedAt, Action crashed)
     {
@@ -73,14 +93,7 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
         void Judge(PortVerdict verdict)
         {
-            if (
-                verdict == PortVerdict.Closed
-                && (!member.CanDoWithoutDatagrams || (member.Metadata.LacksStreams && _wasConnectionIgnored))
-            )
-            {
-                crashed();
-            }
-            else if (verdict == PortVerdict.Closed)
+            if (verdict == PortVerdict.Closed)
             {
                 var until = member.Clock.After(RefusalTimeout);
                 Await(new ClosedPort(table.FindOrAdd(other), probedAt, until, NeedsRefusal: true, crashed));
@@ -88,34 +101,86 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
         }
     }
 
+    /// <summary>Checks the UDP port and then the TCP port of a member, and tells whether the first is closed and the second refuses a connection.</summary>
+    public void CheckBoth(NodeIdentity other, Action<bool> judged)
+    {
+        if (!paths.TrustsClosedPort(other, wasConnected: false))
+        {
+            judged(false);
+            return;
+        }
+
+        CheckPort(other, udp =>
+        {
+            if (udp == PortVerdict.Closed)
+            {
+                CheckTcp(other, tcp => judged(tcp == DialEnd.Refused));
+            }
+            else
+            {
+                judged(false);
+            }
+        });
+    }
+
     /// <summary>Checks the UDP port of a member. The caller must have checked <see cref="PeerPaths.TrustsClosedPort"/>.</summary>
     public void CheckPort(NodeIdentity other, Action<PortVerdict> judged) =>
-        member.Begin(
-            new CheckPortsClosed([other.EndPoint], member.Options.BindEndPoint.Address),
-            (isClosed, fault) =>
-                judged(
-                    fault is UnauthorizedAccessException ? PortVerdict.Forbidden
-                    : isClosed ? PortVerdict.Closed
-                    : PortVerdict.Unknown
-                )
-        );
+        CheckUdp(other, verdict => judged(WithRejections(other, verdict)));
 
-    /// <summary>
-    /// Checks whether no process runs at any of these seeds. The seeds have been sent an Announce over a stream (R16.8), so a seed whose port forwards only TCP
-    /// has answered by now.
-    /// </summary>
-    public void CheckVacant(IReadOnlyList<NodeIdentity> seeds, Action<bool> judged) =>
-        member.Begin(new CheckPortsClosed([.. seeds.Select(seed => seed.EndPoint)]), (areClosed, _) =>
-            judged(areClosed)
-        );
+    /// <summary>Checks the UDP port and the TCP port of a seed, and calls back once, within about three seconds.</summary>
+    public void CheckSeed(NodeIdentity seed, Action<SeedPorts> judged)
+    {
+        // R18.6: nothing is sent beyond the allowed networks.
+        if (!member.Networks.Allows(seed))
+        {
+            _uncheckedSeeds.Add(judged);
+            DueAt = 0;
+            return;
+        }
+
+        DialEnd? tcp = member.Options.Streams ? null : DialEnd.Ignored;
+        PortVerdict? udp = null;
+        var isJudged = false;
+
+        // TCP asks first, because a firewall that limits its ICMP errors may answer only the first packet.
+        if (tcp is null)
+        {
+            CheckTcp(seed, OnTcp);
+        }
+
+        CheckUdp(seed, OnUdp);
+
+        void OnTcp(DialEnd end)
+        {
+            tcp = end;
+            Judge();
+        }
+
+        void OnUdp(PortVerdict verdict)
+        {
+            udp = verdict;
+            Judge();
+        }
+
+        void Judge()
+        {
+            if (!isJudged && PortsOf(tcp, udp is { } port ? WithRejections(seed, port) : null) is { } ports)
+            {
+                isJudged = true;
+                judged(ports);
+            }
+        }
+    }
 
     /// <summary>Schedules another look at the closed ports that await confirmation, because a connection was refused.</summary>
     public void OnConnectionRefused() => DueAt = _closed.Count > 0 ? 0 : DueAt;
 
-    public void OnConnectionIgnored() => _wasConnectionIgnored = true;
-
     public override void Tick()
     {
+        var outside = _uncheckedSeeds.ToList();
+        _uncheckedSeeds.Clear();
+        outside.ForEach(judged => judged(SeedPorts.Silent));
+
         foreach (var port in _closed.ToList())
         {
             var path = port.Path;
@@ -129,16 +194,69 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
 
             _closed.Remove(port);
 
-            if (isRefused || (!port.NeedsRefusal && path.FrameHeardAt < port.Since))
+            if (!path.IsTcpRejected && (isRefused || (!port.NeedsRefusal && path.FrameHeardAt < port.Since)))
             {
                 port.Ended();
             }
         }
     }
 
+    /// <summary>Combines the two checks of a seed, each of which is null until it has ended. Returns null while the result depends on such a check.</summary>
+    private static SeedPorts? PortsOf(DialEnd? tcp, PortVerdict? udp) =>
+        (tcp, udp) switch
+        {
+            (DialEnd.Connected, _) => SeedPorts.Open,
+            (DialEnd.Rejected, _) => SeedPorts.Rejected,
+            (null, _) or (_, null) => null,
+            (_, PortVerdict.Rejected) => SeedPorts.Rejected,
+            (DialEnd.Refused or DialEnd.Ignored, PortVerdict.Closed) => SeedPorts.Closed,
+            _ => SeedPorts.Silent,
+        };
+
+    private void CheckTcp(NodeIdentity other, Action<DialEnd> ended) =>
+        member.Begin(
+            new CheckTcpPort(other.EndPoint, StreamSettings.ConnectTimeoutOn(OperatingSystem.IsWindows())),
+            (end, _) =>
+            {
+                paths.NoteDial(other, end);
+                ended(end);
+            }
+        );
+
+    /// <summary>
+    /// Checks a UDP port. A closed port also answers the earlier checks of that port that still wait, because a machine that limits its ICMP errors may
+    /// answer only the latest check.
+    /// </summary>
+    private void CheckUdp(NodeIdentity other, Action<PortVerdict> judged)
+    {
+        var check = new UdpCheck(other.EndPoint, judged);
+        _udpChecks.Add(check);
+        member.Begin(new CheckUdpPort(check.Port, member.Options.BindEndPoint.Address), End);
+
+        void End(bool isClosed, Exception? fault)
+        {
+            var verdict =
+                fault is UnauthorizedAccessException ? PortVerdict.Rejected
+                : isClosed ? PortVerdict.Closed
+                : PortVerdict.Unknown;
+            var answered = _udpChecks
+                .Take(_udpChecks.IndexOf(check) + 1)
+                .Where(one => one == check || (isClosed && one.Port.Equals(check.Port)))
+                .ToList();
+            _udpChecks.RemoveAll(answered.Contains);
+            answered.ForEach(one => one.Judged(verdict));
+        }
+    }
+
+    /// <summary>Discounts a closed UDP port where a firewall rejects TCP, because that firewall's answer to a datagram looks like a closed port.</summary>
+    private PortVerdict WithRejections(NodeIdentity other, PortVerdict udp) =>
+        udp == PortVerdict.Closed && table.Find(other) is { IsTcpRejected: true }
+            ? PortVerdict.Rejected
+            : udp;
+
     /// <summary>
     /// Confirms a closed UDP port over TCP. A refused connection confirms it at once. A silent stream confirms it after a timeout, because TCP may be blocked
-    /// or a proxy may accept for any address, but not where UDP seems blocked.
+    /// or a proxy may accept for any address, but not where UDP seems blocked or a firewall rejects TCP.
     /// </summary>
     private void AskStream(NodeIdentity other, PeerPath path, long since, Action ended)
     {
@@ -167,6 +285,13 @@ internal sealed class PortChecks(HostedMember member, PeerPaths paths, PathTable
     {
         _closed.Add(port);
         DueAt = 0;
+    }
+
+    /// <summary>One check of a UDP port. It is no record, because two checks are never equal.</summary>
+    private sealed class UdpCheck(IPEndPoint port, Action<PortVerdict> judged)
+    {
+        public IPEndPoint Port => port;
+        public Action<PortVerdict> Judged => judged;
     }
 
     /// <summary>A closed UDP port that awaits confirmation by a refused or silent stream.</summary>

@@ -31,25 +31,33 @@ internal sealed class MemberReach(HostedMember member) : Feature, IEvidenceReade
     /// <summary>Whether this member hears no other member, and their machines refuse its connections.</summary>
     public bool AreOthersGone => _contact == Contact.OthersGone;
 
-    /// <summary>Whether this member hears no other member, although others may be running.</summary>
-    public bool MayBeCutOff =>
-        member.Seeds.AwaitsQuorum || member.Seeds.HasSilentSeeds || _contact == Contact.Lost;
+    /// <summary>Whether this member hears no other member, or is not admitted, although others may be running.</summary>
+    public bool MayBeCutOff => MaySeedsRun || _contact == Contact.Lost;
 
-    /// <summary>
-    /// Whether other members may be running that do not hear this member: it is cut off, or it knows of others and none has answered a probe. It is false if
-    /// the options say not to wait for others. Seeds do not count if the options say how long to wait for them. Neither exception applies to a strict member.
-    /// </summary>
-    public bool MayBeUnheard =>
-        (member.Options.AloneAfter > TimeSpan.Zero || member.Options.StrictGuarantees)
+    /// <summary>R17.12: whether leases wait for admission. A value of <c>AloneAfter</c> frees them, unless the options say otherwise.</summary>
+    public bool AwaitsAdmission =>
+        MaySeedsRun
         && (
-            member.Seeds.AwaitsQuorum
-            || (member.Seeds.HasSilentSeeds && WaitsForSeeds)
-            || _contact == Contact.Lost
-            || (member.Telemetry.LastAnsweredProbe is null && KnowsOfOthers)
+            member.Life.Now.Admission < Admission.Assumed
+            || member.Options.StrictGuarantees
+            || (member.Options.LeasesWaitForSeeds && member.Options.AloneAfter != TimeSpan.Zero)
         );
 
-    private bool WaitsForSeeds =>
-        member.Options.LeasesWaitForSeeds || member.Options.AloneAfter == SwimNodeOptions.DefaultAloneAfter;
+    /// <summary>
+    /// Whether other members may be running that do not hear this member: it has lost them all, or it knows of others and none has answered a probe. It is
+    /// false if the options say not to wait for others, unless the member is strict.
+    /// </summary>
+    public bool MayBeUnheard =>
+        (member.Options.AloneAfter != TimeSpan.Zero || member.Options.StrictGuarantees)
+        && (_contact == Contact.Lost || (member.Telemetry.LastAnsweredProbe is null && KnowsOfOthers));
+
+    private bool MaySeedsRun =>
+        member.Life.Now.Admission switch
+        {
+            Admission.Admitted => false,
+            Admission.Assumed => !member.Seeds.WereAllClosed || member.Options.StrictGuarantees,
+            _ => true,
+        };
 
     private bool KnowsOfOthers =>
         member.Snapshot is var now && (now.Members.Count > 0 || !now.UnconfirmedDowns.All(now.IsRemoved));

@@ -3,14 +3,9 @@ namespace Swim.Host;
 /// <summary>The addresses to which the seeds of a member resolve. A change creates a new object.</summary>
 /// <param name="Present">The result of the latest lookup, without the member itself.</param>
 /// <param name="First">The result of the first complete lookup; null until a lookup has completed.</param>
-/// <param name="LeadingBack">The seeds from which all requests return to the member, although a load balancer there may hide other instances.</param>
-internal sealed record KnownSeeds(
-    NodeIdentity[] Present,
-    HashSet<NodeIdentity>? First,
-    NodeIdentity[] LeadingBack
-)
+internal sealed record KnownSeeds(NodeIdentity[] Present, HashSet<NodeIdentity>? First)
 {
-    public static readonly KnownSeeds None = new([], null, []);
+    public static readonly KnownSeeds None = new([], null);
 
     /// <summary>
     /// R22.8: returns the seeds at which an instance may be running that the member has never met. An address that has been a seed from the start may be

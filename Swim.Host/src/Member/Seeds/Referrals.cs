@@ -43,6 +43,7 @@ internal sealed class Referrals(HostedMember member) : Feature
             return false;
         }
 
+        Seeds.EntryOf(named)?.IsShared = true;
         new PathPacket(member, Referral.DestinationFor(announce))
         {
             Kind = MessageKind.Announce,
@@ -62,7 +63,21 @@ internal sealed class Referrals(HostedMember member) : Feature
         }
     }
 
-    public override void Arrived(NodeIdentity source, SwimError refusal) => Seeds.NoteHeard(source);
+    public override void Arrived(NodeIdentity source, SwimError refusal)
+    {
+        if (refusal is SwimError.ForeignCluster or SwimError.UnknownKey or SwimError.NotEncrypted)
+        {
+            Seeds.NoteRefusal(source);
+        }
+    }
+
+    public override void Noticed(Finding finding)
+    {
+        if (finding is Finding.Notice notice)
+        {
+            Arrived(notice.Source, notice.Content.Reason);
+        }
+    }
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
@@ -92,7 +107,7 @@ internal sealed class Referrals(HostedMember member) : Feature
     }
 
     private bool NeedsRequest(SeedEntry alias) =>
-        member.Life.Now is not ({ IsDefunct: true } or { HasMetNobody: true, CanServe: true })
+        member.Life.Now is not ({ IsDefunct: true } or { HasMetNobody: true, Admission: Admission.Admitted })
         && (!Seeds.IsExplored || alias.MayReachOnlySelf);
 
     private bool TryAcceptAnswer(SeedEntry? asked, NodeIdentity reached, StreamConnection? connection)

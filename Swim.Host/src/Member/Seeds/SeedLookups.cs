@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace Swim.Host;
 
@@ -22,7 +23,13 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     private readonly HashSet<ISeedProvider> _failed = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<SeedAddress, IReadOnlyList<IPEndPoint>> _names = [];
     private readonly HashSet<Errand> _pending = [];
+
+    // The names of which a name server has last said that they do not exist, and the providers whose last answer was a failure.
+    private readonly HashSet<SeedAddress> _missing = [];
+    private readonly HashSet<ISeedProvider> _outdated = new(ReferenceEqualityComparer.Instance);
     private int _changes;
+
+    public SeedListing Listing { get; } = new(member);
 
     public bool IsWaiting => _pending.Count + _reading.Count > 0;
 
@@ -47,7 +54,17 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
                 .Where(seed => !seed.HasSameAddress(member.Instance.Identity)),
         ];
 
-    public string[] Unresolved => [.. All.Where(IsUnresolved).Select(seed => $"{seed}")];
+    public IEnumerable<SeedAddress> UnresolvedNames => All.Where(IsUnresolved);
+
+    public string[] Unresolved => [.. UnresolvedNames.Select(seed => $"{seed}")];
+
+    /// <summary>Whether the seeds can change, because they include a name or a provider.</summary>
+    public bool CanChange =>
+        member.Options.SeedProviders.Count > 0 || given.Any(seed => seed.Literal is null);
+
+    /// <summary>Whether the options name anything but this member's own address.</summary>
+    public bool HasConfiguredOthers =>
+        member.Options.SeedProviders.Count > 0 || given.Any(member.Options.Seeds.Contains);
 
     /// <summary>The providers that have failed before they gave any seeds. A cluster may run at the seeds that they would give.</summary>
     public string[] FailedProviders => [.. _failed.Select(provider => provider.GetType().Name)];
@@ -73,12 +90,42 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
             .Where(seed => !IsRemovedSinceRemembered(seed))
             .Union(_provided.Values.SelectMany(last => last.Seeds!));
 
+    private IEnumerable<SeedAddress> Configured =>
+        given.Where(member.Options.Seeds.Contains).Union(_provided.Values.SelectMany(last => last.Seeds!));
+
+    private bool IsOwnNameResolved =>
+        _names.Values.Any(found => found.Contains(member.Instance.Identity.EndPoint));
+
+    /// <summary>Returns one address for each other instance. A name with addresses of both families counts only with those of this member's family.</summary>
+    /// <param name="withRemembered">Whether to include the addresses of the members file.</param>
+    public NodeIdentity[] Instances(bool withRemembered)
+    {
+        var self = member.Instance.Identity;
+        return
+        [
+            .. (withRemembered ? All : Configured)
+                .Select(seed => EndPointsOf(seed).Select(NodeIdentity.Unknown).ToList())
+                .SelectMany(found =>
+                    found.FindAll(one => one.IsIPv4 == self.IsIPv4) is [_, ..] own ? own : found
+                )
+                .Distinct()
+                .Where(seed => !seed.HasSameAddress(self)),
+        ];
+    }
+
+    /// <summary>
+    /// Whether a name server has shown that no instance has this name. The member's own name must be among the seeds and resolve, which rules out a wrong
+    /// domain or name server.
+    /// </summary>
+    public bool IsVacant(SeedAddress name) => _missing.Contains(name) && IsOwnNameResolved;
+
     /// <summary>What a provider is reading now may be out of date.</summary>
     public void ProviderChanged() => _changes++;
 
     public void Refresh()
     {
         _names.Keys.Except(All).ToList().ForEach(gone => _names.Remove(gone));
+        _missing.IntersectWith(_names.Keys);
         Array.ForEach(given, Resolve);
         member.Options.SeedProviders.ToList().ForEach(Read);
     }
@@ -112,7 +159,10 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
             );
             seeds.ForEach(Resolve);
 
-            if (fault is not null && seeds.Count == 0)
+            var hasFailed = fault is not null || read?.Fault is not null;
+            _ = hasFailed ? _outdated.Add(provider) : _outdated.Remove(provider);
+
+            if (hasFailed && seeds.Count == 0)
             {
                 _failed.Add(provider);
             }
@@ -143,6 +193,7 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         {
             // No answer since the last round is as bad as a refusal.
             _names.TryAdd(seed, []);
+            _missing.Remove(seed);
         }
         else if (seed.Literal is null)
         {
@@ -155,6 +206,11 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
             _pending.Remove(errand);
             var before = _names.GetValueOrDefault(seed, []);
             _names[seed] = found ?? [];
+            var isMissing = fault is null
+                ? _names[seed] is []
+                : fault
+                    is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };
+            _ = isMissing ? _missing.Add(seed) : _missing.Remove(seed);
 
             if (fault is not null)
             {
@@ -168,6 +224,14 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     private void OnAnswer(bool isNew)
     {
         HaveEndedOnce |= !IsWaiting;
+
+        if (!IsWaiting)
+        {
+            var listed = Configured.SelectMany(EndPointsOf).Select(NodeIdentity.Unknown).ToHashSet();
+            var isFresh = _outdated.Count == 0 && UnresolvedNames.All(IsVacant);
+            Listing.Note(listed, isFresh);
+        }
+
         Answered?.Invoke(isNew);
     }
 

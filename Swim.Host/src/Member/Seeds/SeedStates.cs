@@ -19,7 +19,7 @@ internal sealed record SeedRound(
 
 /// <summary>
 /// Owns all that a member knows about its seeds: which addresses they stand for, and <see cref="SeedState">what each address is</see>. Joining writes the
-/// table with the methods named <c>Note…</c>. Readiness, leases, caches, warnings and hints only read it, and none of them needs to know about aliases.
+/// table with the methods named <c>Note…</c>. Admission, leases, caches, warnings and hints only read it, and none of them needs to know about aliases.
 /// </summary>
 /// <param name="given">The seeds that no provider is asked for.</param>
 internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
@@ -45,7 +45,10 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     public bool HasSources { get; } = given.Length + member.Options.SeedProviders.Count > 0;
 
     /// <summary>When <see cref="SwimNodeOptions.AloneAfter"/> ends, by the member's clock.</summary>
-    public long AloneAt { get; } = member.Clock.After(member.Options.AloneAfter);
+    public long AloneAt { get; } =
+        member.Options.AloneAfter == Timeout.InfiniteTimeSpan
+            ? MemberClock.Never
+            : member.Clock.After(member.Options.AloneAfter);
 
     /// <summary>Whether any address has been asked, be it a seed or an address that an operator has named.</summary>
     public bool HasAsked => _entries.Count > 0;
@@ -56,30 +59,24 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     /// <summary>The seeds at the last decision to join. Any thread may read them.</summary>
     public KnownSeeds Known => _known;
 
-    /// <summary>The addresses at which another instance may run. Requests that all come back are no proof while the member still seeks a cluster.</summary>
+    /// <summary>The addresses at which another instance may run. Requests that all come back are no proof while the member waits for admission.</summary>
     public NodeIdentity[] Others =>
         Array.FindAll(_hasDecided ? Lookups.Addresses : [], seed =>
             !IsOwnByLoopback(seed)
-            && (member.Life.Now.Stage == LifeStage.Seeking || StateOf(seed) != SeedState.Self)
+            && (member.Life.Now.Admission == Admission.Waiting || StateOf(seed) != SeedState.Self)
         );
 
     /// <summary>Whether all lookups have ended, so that <see cref="Others"/> is complete.</summary>
     public bool IsComplete => !HasSources || (_hasDecided && !Lookups.IsWaiting);
 
-    /// <summary>How many other instances the seeds stand for; null while an answer is missing. A name without addresses counts as one.</summary>
-    public int? OtherInstances =>
-        IsComplete
-            ? Instances.Length
-                - (HasOwnAlias ? 1 : 0)
-                + Lookups.Unresolved.Length
-                + Lookups.FailedProviders.Length
-            : null;
+    /// <summary>Whether each name and provider has answered or failed once, so that the seeds can be counted.</summary>
+    public bool IsListed => !HasSources || (_hasDecided && Lookups.HaveEndedOnce);
 
-    /// <summary>Whether this member has seeds, and has never met another member. Any thread may read it, and the next four.</summary>
+    /// <summary>Whether this member's own address is among its seeds. A request that comes back through a load balancer does not show that.</summary>
+    public bool ListsSelf => Lookups.NamesSelf || !HasSources || Lookups.Addresses.Any(IsOwnByLoopback);
+
+    /// <summary>Whether this member has seeds, and has never met another member. Any thread may read it, and the next two.</summary>
     public bool IsUnanswered => _hasSeeds && !member.Life.Now.HasEndedSearch;
-
-    /// <summary>Whether this member has never met another member, although a seed may be running.</summary>
-    public bool HasSilentSeeds => IsUnanswered && !WereAllClosed && !WasOnlySeed;
 
     /// <summary>Whether the machines of all seeds have once reported that no member runs there.</summary>
     public bool WereAllClosed { get; private set; }
@@ -87,64 +84,18 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     /// <summary>Whether the seeds have once turned out to be only this member itself.</summary>
     public bool WasOnlySeed { get; private set; }
 
-    /// <summary>R25.4: whether this member is strict, and has not met most of the instances that its seeds stand for.</summary>
-    public bool AwaitsQuorum
-    {
-        get => HasSources && field;
-        private set;
-    } = member.Options.StrictGuarantees;
-
     /// <summary>R16.13: whether the aliases have had their first requests, so that they have probably led to every instance of a small service.</summary>
     public bool IsExplored { get; private set; }
-
-    /// <summary>Whether a seed has turned out to be this member under another name.</summary>
-    public bool HasSelf => Lookups.Addresses.Any(seed => StateOf(seed) == SeedState.Self);
-
-    /// <summary>
-    /// R17.12: whether closed ports would show that this member is the only running instance. Its own address among the seeds rules out a wrong name or port.
-    /// A strict member infers nothing from a closed port.
-    /// </summary>
-    public bool TrustsClosedPorts =>
-        !member.Options.StrictGuarantees
-        && (Lookups.NamesSelf || HasSelf || Lookups.Addresses.Any(IsOwnByLoopback));
-
-    /// <summary>
-    /// R17.12: whether a cluster may be running at a seed, so that this member must not serve alone. A port counts as closed only from <see cref="AloneAt"/>
-    /// on, because some networks reject the packets of a new pod for a while.
-    /// </summary>
-    public bool IsAwaited =>
-        Round is not { HasSeeds: false }
-        && !(
-            Round is { AreAllKnown: true }
-            && TrustsClosedPorts
-            && Round.Seeds.All(seed => EntryOf(seed)?.ClosedAt >= AloneAt)
-        );
 
     /// <summary>Whether the last request to each seed has reached this member itself. That is normal for the first instance behind a load balancer.</summary>
     public bool HaveAllReturned =>
         Round?.Seeds is [_, ..] seeds && seeds.Select(Resolve).All(member.Identity.HasSameAddress);
-
-    /// <summary>Whether a process runs at any seed, even if it refuses this member. A process that has left does not count.</summary>
-    public bool IsAnyRunning =>
-        _entries.Values.Any(entry =>
-            entry.HasSent
-            && !(
-                entry.State == SeedState.Self
-                && Round is { AreAllKnown: true }
-                && !Round.Seeds.Contains(entry.Address)
-            )
-            && MemberAt(entry.Address)?.HasLeft != true
-        );
 
     /// <summary>One address for each other instance that the seeds name. An instance may have one of each family, so only this member's family counts.</summary>
     private NodeIdentity[] Instances =>
         Array.FindAll(Lookups.Addresses, seed =>
             seed.IsIPv4 == member.Identity.IsIPv4 && !IsOwnByLoopback(seed)
         );
-
-    /// <summary>Whether one address of a list is this member's. A single address may be a balancer that hides other instances.</summary>
-    private bool HasOwnAlias =>
-        Instances is { Length: > 1 } all && all.Any(seed => StateOf(seed) == SeedState.Self);
 
     public SeedState StateOf(NodeIdentity seed) => EntryOf(seed)?.State ?? SeedState.NotAsked;
 
@@ -169,10 +120,6 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     public bool RepeatsKnownMember(NodeIdentity seed) =>
         StateOf(seed) == SeedState.Self || (IsIndirect(seed) && MemberAt(seed) is not null);
 
-    /// <summary>Whether a member that this one has never met may run at an address.</summary>
-    public bool MayHideMember(NodeIdentity seed) =>
-        !member.Snapshot.TryGetMember(seed, out _) && !(IsIndirect(seed) && IsExplored);
-
     /// <summary>Must be called for each packet that is sent. It recognizes a request to join by a destination without a generation.</summary>
     public void NoteSent(NodeIdentity to, PacketChannel channel)
     {
@@ -189,20 +136,12 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
         EntryOf(to)?.NoteRequest(channel);
     }
 
-    /// <summary>Notes that a process has sent something from an address, which matters only for a seed.</summary>
-    public void NoteHeard(NodeIdentity source)
-    {
-        if (member.Life.Now.HasMetNobody && Round is { AreAllKnown: true } && Round.Seeds.Contains(source))
-        {
-            EntryOf(source)?.HasSent = true;
-        }
-    }
+    /// <summary>Notes that the process at an address has another key or cluster name, which matters only for a seed.</summary>
+    public void NoteRefusal(NodeIdentity source) => EntryOf(source)?.HasRefused = true;
 
     /// <summary>Notes that a request for an address has reached a member that advertises another address, or this member itself.</summary>
     public void NoteAnswer(NodeIdentity seed, NodeIdentity reached)
     {
-        NoteHeard(seed);
-
         if (_known.Present.Contains(seed))
         {
             NoteDecision();
@@ -223,16 +162,11 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
         var instances = Instances;
         var present = Array.FindAll(instances, seed => !IsIndirect(seed));
         var first = _known.First ?? (Lookups.IsWaiting ? null : [.. instances]);
-        var leadingBack = Array.FindAll(instances, seed => StateOf(seed) == SeedState.Self);
         _hasDecided = true;
 
-        if (
-            first != _known.First
-            || !present.ToHashSet().SetEquals(_known.Present)
-            || !leadingBack.SequenceEqual(_known.LeadingBack)
-        )
+        if (first != _known.First || !present.ToHashSet().SetEquals(_known.Present))
         {
-            _known = new KnownSeeds(present, first, leadingBack);
+            _known = new KnownSeeds(present, first);
             member.Notice(new Finding.SeedsChanged());
         }
     }
@@ -241,7 +175,7 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     /// <param name="isAlone">Whether the member knew no other member when it asked.</param>
     public void NoteAsked(bool isAlone)
     {
-        if (IsComplete && !Lookups.HasFailed && Lookups.HasAny && Others.Length == 0)
+        if (IsComplete && !Lookups.HasFailed && Lookups.HasAny && Lookups.Addresses.All(IsOwnByLoopback))
         {
             WasOnlySeed = true;
             member.Notice(new Finding.OnlySeed());
@@ -256,32 +190,35 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
         }
     }
 
-    /// <summary>Notes that the machines of all seeds have reported a closed port.</summary>
-    public void NoteAllClosed()
+    /// <summary>Notes what a check of a seed's ports has shown.</summary>
+    public void NotePorts(SeedEntry entry, SeedPorts ports)
     {
-        Array.ForEach(Round!.Seeds, seed => EntryOf(seed)?.ClosedAt = member.Clock.Now);
-        Finding finding = WereAllClosed ? new Finding.SeedsChanged() : new Finding.NoSeedRuns();
-        WereAllClosed = true;
-        member.Notice(finding);
+        entry.NotePorts(ports, member.Clock.Now);
+
+        if (
+            !WereAllClosed
+            && Round is { AreAllKnown: true, Seeds: [_, ..] seeds }
+            && member.Life.Now.HasMetNobody
+            && seeds.All(seed => EntryOf(seed)?.Ports == SeedPorts.Closed)
+        )
+        {
+            WereAllClosed = true;
+            member.Notice(new Finding.NoSeedRuns());
+        }
     }
 
-    public void NoteQuorum()
-    {
-        AwaitsQuorum = false;
-        member.Notice(new Finding.SeedsChanged());
-    }
-
-    private NodeIdentity Resolve(NodeIdentity seed) => EntryOf(seed)?.Reached ?? seed;
-
-    private bool IsGone(NodeIdentity seed) =>
-        MemberAt(seed) is { } known && (known.HasLeft || member.Snapshot.IsRemoved(known.Identity));
+    /// <summary>Returns the address of the member that a seed has last led to.</summary>
+    public NodeIdentity Resolve(NodeIdentity seed) => EntryOf(seed)?.Reached ?? seed;
 
     /// <summary>The name of a machine may stand for 127.0.1.1, and <c>localhost</c> for both families.</summary>
-    private bool IsOwnByLoopback(NodeIdentity seed) =>
+    public bool IsOwnByLoopback(NodeIdentity seed) =>
         seed.Port == member.Identity.Port
         && IPAddress.IsLoopback(seed.EndPoint.Address)
         && (
             SwimNodeOptions.IsAny(member.Options.BindEndPoint.Address)
             || seed.IsIPv4 != member.Identity.IsIPv4
         );
+
+    private bool IsGone(NodeIdentity seed) =>
+        MemberAt(seed) is { } known && (known.HasLeft || member.Snapshot.IsRemoved(known.Identity));
 }

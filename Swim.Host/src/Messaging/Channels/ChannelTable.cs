@@ -63,7 +63,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
 
         var isSettled = channel.Presence switch
         {
-            Presence.Present => !channel.NeedsConnection,
+            Presence.Present => !channel.NeedsConnection && channel.Peer.Standing == Standing.Active,
             Presence.GivenUp => true,
             _ => false,
         };
@@ -139,6 +139,12 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
                 messenger.Subscriptions.TellOfReturn(channel.Peer);
             }
 
+            return;
+        }
+
+        if (messenger.Evidence.AwaitsVerdictUntil(channel) is { } until)
+        {
+            state.WakeAt(until);
             return;
         }
 

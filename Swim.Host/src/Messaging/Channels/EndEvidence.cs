@@ -3,6 +3,9 @@ namespace Swim.Host;
 /// <summary>Collects the evidence that a process has ended, and has <see cref="EndWatch"/> judge it (R20.11).</summary>
 internal sealed class EndEvidence(Messenger messenger, MessengerState state)
 {
+    // How long the examination of a closure may take for a process that is Down.
+    private static readonly TimeSpan VerdictTime = TimeSpan.FromSeconds(2);
+
     public Fate FateOf(NodeIdentity process) =>
         state.Peers.Find(process)?.Channel switch
         {
@@ -15,9 +18,16 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
     /// <summary>Handles a socket that has failed, or that the other end has closed.</summary>
     public void Disconnected(ChannelConnection connection, SocketEnd end)
     {
+        // R16.10: the answer to a dial decides what a closed UDP port proves, so the member must know of the answer before it checks that port.
+        if (end is SocketEnd.Refused or SocketEnd.Rejected && connection.Channel is { } dialed)
+        {
+            var answer = end == SocketEnd.Refused ? DialEnd.Refused : DialEnd.Rejected;
+            state.Effects.NoteDial(dialed.Peer.Identity, answer);
+        }
+
         if (connection is { Stage: ConnectionStage.Open, Channel: { } open })
         {
-            open.Signs.ConnectionEnded(end);
+            open.Signs.ConnectionEnded(end, state.Now);
         }
         else if (
             connection is { Stage: not ConnectionStage.Closed, Channel: { } channel }
@@ -65,6 +75,18 @@ internal sealed class EndEvidence(Messenger messenger, MessengerState state)
             state.Effects.Examine(closure);
         }
     }
+
+    /// <summary>
+    /// Returns until when a process that is Down stays present, because the verdict on the closure of its connection may still come; null if it does not.
+    /// Membership can know of a crash before this member has examined that closure (R14.13).
+    /// </summary>
+    public long? AwaitsVerdictUntil(PeerChannel channel) =>
+        channel is { Presence: Presence.Present, Peer.Standing: Standing.Silent, HasPeerEnded: false }
+        && channel.Signs is { Closure: not null, Verdict: not Fate.Heard }
+        && channel.Signs.EndedAt + VerdictTime.Ticks is var until
+        && state.Now < until
+            ? until
+            : null;
 
     /// <summary>
     /// Whether a channel should dial once to find out if the process that closed its connection has ended. A connection that was closed for being

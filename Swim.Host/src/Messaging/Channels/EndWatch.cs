@@ -196,8 +196,8 @@ internal sealed class EndWatch(HostedMember member, Action<Action<Messenger>> po
                 return;
             }
 
-            // This machine's own firewall has blocked the datagram, and may well reject the datagrams of other members too.
-            if (port == PortVerdict.Forbidden && inquiry.Fate is Fate.Unknown or Fate.Rejected)
+            // A firewall is in the way. Members that cannot tell its rejections from resets may conclude that this member has ended.
+            if (port == PortVerdict.Rejected && inquiry.Fate is Fate.Unknown or Fate.Rejected)
             {
                 inquiry.Fate = Fate.Rejected;
                 ReportVerdict(inquiry);

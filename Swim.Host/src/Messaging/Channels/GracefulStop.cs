@@ -89,10 +89,10 @@ internal sealed class GracefulStop(Messenger messenger, MessengerState state)
 
         foreach (var transmission in messenger.Transmissions.Pending.FindAll(one => one.Waiters?.Count > 0))
         {
-            messenger.Transmissions.End(
-                transmission,
-                transmission.Kind == RecordKind.Published ? null : StoppedError()
-            );
+            var maySkip =
+                transmission.Kind == RecordKind.Published
+                && messenger.Publications.PacingOf(transmission.Name) != Pacing.WaitOrFail;
+            messenger.Transmissions.End(transmission, maySkip ? null : StoppedError());
         }
 
         foreach (var channel in messenger.Channels.All)

@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>Whether the process at the other end of a channel is present, or which stage its absence has reached (R20.6).</summary>
 internal enum Presence
 {
-    /// <summary>The process is an active member, or is connected.</summary>
+    /// <summary>The process is an active member, is connected, or has just closed its connection and is being examined.</summary>
     Present,
 
     /// <summary>The process has left and is not connected, but may still connect to send its last messages.</summary>
@@ -27,7 +27,7 @@ internal enum Presence
 /// <param name="isLocal">Whether the other process is this one, so that records need no connection.</param>
 internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long createdAt)
 {
-    // The names whose queues at the other end are full, each with its credit: the bytes that sends and calls may still use.
+    // The names whose queues at the other end are full, each with its credit: the bytes that may still be sent.
     private Dictionary<string, long> _fullThere = new(StringComparer.Ordinal);
 
     // The baggage that has arrived for the next message, with the trace parent of that message.
@@ -266,7 +266,7 @@ internal sealed class Lane(PeerChannel channel, string name)
     /// <summary>When the lane became blocked or last made progress.</summary>
     public long BlockedSince { get; set; }
 
-    /// <summary>Whether a publish has timed out in this lane, and there has been no room since.</summary>
+    /// <summary>Whether a publish has timed out in this lane, and the lane has made no progress since.</summary>
     public bool IsStalled { get; set; }
 
     /// <summary>The time before which no publish waits in this lane, so that a subscriber that stays slow costs the publisher little.</summary>

@@ -16,6 +16,9 @@ internal sealed class PeerEndState(NodeIdentity process)
     /// <summary>How the other machine closed the last open connection; null if it has not closed it, or if a timeout at this end closed it.</summary>
     public Closure? Closure { get; private set; }
 
+    /// <summary>When the last open connection has ended.</summary>
+    public long EndedAt { get; private set; }
+
     /// <summary>What <see cref="EndWatch"/> has found out since the closure.</summary>
     public Fate Verdict { get; private set; }
 
@@ -39,8 +42,9 @@ internal sealed class PeerEndState(NodeIdentity process)
     }
 
     /// <summary>Records that the socket of the open connection has ended. This happens at most once after each <see cref="ConnectionOpened"/>.</summary>
-    public void ConnectionEnded(SocketEnd end)
+    public void ConnectionEnded(SocketEnd end, long now)
     {
+        EndedAt = now;
         var isByPeer = end is SocketEnd.Closed or SocketEnd.Reset;
         Closure = isByPeer ? new Closure(process, end == SocketEnd.Reset) : null;
     }

@@ -24,6 +24,9 @@ internal interface IMessengerEffects
     /// <summary>Tells the member whether TCP to another member connects, is blocked or is stuck.</summary>
     void NoteTcp(NodeIdentity to, TcpObservation sign);
 
+    /// <summary>Tells the member that a dial was refused or rejected.</summary>
+    void NoteDial(NodeIdentity to, DialEnd end);
+
     /// <summary>Asks the member to send a segment in a datagram.</summary>
     void SendSegment(NodeIdentity to, ChannelSegment segment);
 
@@ -38,8 +41,11 @@ internal enum SocketEnd
     Closed,
     Reset,
 
-    /// <summary>The other machine has refused to connect.</summary>
+    /// <summary>The other machine has answered the attempt to connect with a reset.</summary>
     Refused,
+
+    /// <summary>A firewall has rejected the attempt to connect, which says nothing about the other process.</summary>
+    Rejected,
 
     /// <summary>Any other error, such as an unreachable machine. Such an error says nothing about the other process.</summary>
     Failed,

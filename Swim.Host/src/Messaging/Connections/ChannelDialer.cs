@@ -156,12 +156,12 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
 
     private void DialFirstCarrier(PeerChannel channel)
     {
-        // Only active members are dialled, so that a stranger cannot make this member connect to a victim.
-        if (
-            channel.Connection is not null
-            || !WantsConnection(channel)
-            || channel.Peer.Standing != Standing.Active
-        )
+        // Only active members and those that were connected until now are dialled, so that a stranger cannot make this member connect to a victim.
+        var mayDial =
+            channel.Peer.Standing == Standing.Active
+            || messenger.Evidence.AwaitsVerdictUntil(channel) is not null;
+
+        if (channel.Connection is not null || !WantsConnection(channel) || !mayDial)
         {
             return;
         }

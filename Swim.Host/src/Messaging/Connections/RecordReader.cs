@@ -148,6 +148,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         var reader = new FieldReader(body);
         var received = reader.ReadNumber<ulong>();
         var ping = reader.ReadNumber<ulong>();
+        var first = channel.Outbox.First;
         var granted = new Dictionary<string, long>(StringComparer.Ordinal);
 
         while (!reader.Rest.IsEmpty && !reader.HasFailed && granted.Count < MessagingOptions.MaxNames)
@@ -160,7 +161,7 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
             return false;
         }
 
-        messenger.Backpressure.OnCredit(channel, granted);
+        messenger.Backpressure.OnCredit(channel, granted, hasAcknowledged: channel.Outbox.First > first);
 
         // R20.7: the echo must follow all messages that were accepted so far, or the gaps that replace them. A gap that is behind a waiting message
         // cannot be sent yet, so the ping then stays unanswered.

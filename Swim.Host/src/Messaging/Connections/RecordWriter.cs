@@ -76,7 +76,7 @@ internal sealed class RecordWriter(Messenger messenger, MessengerState state)
         {
             var granted = new Dictionary<string, long>(channel.LocalFullQueues);
             QueueCredit.ClearGrants(channel);
-            messenger.Backpressure.OnCredit(channel, granted);
+            messenger.Backpressure.OnCredit(channel, granted, hasAcknowledged: false);
         }
         else if (channel.IsConnected)
         {

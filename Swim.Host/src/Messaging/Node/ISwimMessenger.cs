@@ -64,11 +64,14 @@ public interface ISwimMessenger
     /// Cancels the wait for buffer space. Subscribers whose buffer was full get a gap.
     /// </param>
     /// <returns>
-    /// A task that completes when the message is in the buffer for each subscriber. Subscribers whose buffer
-    /// stays full for <see cref="MessagingOptions.MaxPublishWait"/> are skipped.
+    /// A task that completes when the message is in the buffer for each subscriber that is up. It waits
+    /// for slow subscribers, unless the topic is in <see cref="MessagingOptions.SkipSlowSubscribers"/>.
     /// </returns>
     /// <exception cref="ArgumentException">The topic or the payload is out of bounds.</exception>
-    /// <exception cref="SwimMessageException">The message was not accepted.</exception>
+    /// <exception cref="SwimMessageException">
+    /// The message was not accepted, or a subscriber has read nothing for <see cref="MessagingOptions.SendTimeout"/>.
+    /// The other subscribers then still get the message, and <see cref="SwimMessageException.MayHaveBeenHandled"/> is true.
+    /// </exception>
     /// <exception cref="ObjectDisposedException">This member has stopped.</exception>
     ValueTask PublishAsync(
         string topic,

@@ -53,6 +53,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
             offer => post(() => feed.Declare(offer)),
             closure => post(() => parts.EndWatch.Examine(closure)),
             (other, sign) => post(() => parts.TcpHints.Note(other, sign)),
+            (other, end) => post(() => parts.Member.Paths.NoteDial(other, end)),
             member.SendSegment
         );
 

@@ -117,6 +117,12 @@ internal sealed class NodeSubscription : ISwimSubscription
         }
     }
 
+    public int CountUnread()
+    {
+        using var scope = _messenger.Driver.Enter();
+        return _subscriber.UnreadMessages;
+    }
+
     /// <summary>Ends a subscription whose handler ran out of time, and reports the messages that it has not read.</summary>
     public void Abandon()
     {

@@ -42,8 +42,8 @@ public sealed record MessagingOptions
     /// GiB. The default is 64 MiB.
     /// </summary>
     /// <remarks>
-    /// Beyond this limit, a send or call fails immediately with <see cref="MessageError.Overloaded"/>, and a
-    /// publish skips the subscribers whose buffer is full.
+    /// Beyond this limit, a message that would have to wait fails immediately with
+    /// <see cref="MessageError.Overloaded"/>. A publish to a topic that may skip subscribers skips them instead.
     /// </remarks>
     public int MaxWaitingBytes { get; set; } = 64 << 20;
 
@@ -71,8 +71,8 @@ public sealed record MessagingOptions
     public int MaxConnections { get; set; } = 1024;
 
     /// <summary>
-    /// How long a send waits for buffer space before it times out: more than zero and at most one day. The
-    /// default is 10 seconds.
+    /// How long a send waits for buffer space, and a publish for a subscriber that reads nothing: more than
+    /// zero and at most one day. The default is 10 seconds.
     /// </summary>
     /// <remarks>While the local member is joining, a message waits for at least two minutes.</remarks>
     public TimeSpan SendTimeout { get; set; } = TimeSpan.FromSeconds(10);
@@ -84,22 +84,29 @@ public sealed record MessagingOptions
     public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long a publish waits for a slow subscriber before it skips that subscriber: more than zero and at
-    /// most one day. The default is 1 second.
+    /// How long a publish to a topic in <see cref="SkipSlowSubscribers"/> waits for a slow subscriber: more
+    /// than zero and at most one day. The default is 1 second.
     /// </summary>
     /// <remarks>
     /// The publish waits for half of the subscriber's full buffer or queue to drain. A subscriber that is
     /// skipped gets no messages until it has space again, and then gets a <see cref="SwimMessageKind.Gap"/>.
+    /// The topics of Swim's own features use this time too.
     /// </remarks>
     public TimeSpan MaxPublishWait { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The topics whose publishes wait for every subscriber that keeps reading, however slowly. The default is
-    /// none. Set it at the publisher.
+    /// The topics whose publishes skip a slow subscriber after <see cref="MaxPublishWait"/>, and succeed. The
+    /// default is none, so the slowest subscriber sets the pace. Set it at the publisher.
+    /// </summary>
+    public IReadOnlyCollection<string> SkipSlowSubscribers { get; set; } = [];
+
+    /// <summary>
+    /// The topics whose publishes wait for every subscriber that keeps reading, and still succeed if they skip
+    /// a subscriber that reads nothing. The default is none. Set it at the publisher.
     /// </summary>
     /// <remarks>
-    /// The slowest subscriber then sets the pace for all. One that reads nothing for <see cref="SendTimeout"/>,
-    /// or that is Down, is still skipped.
+    /// The publishes of other topics wait too, but fail if a subscriber reads nothing for
+    /// <see cref="SendTimeout"/>. This list takes precedence over <see cref="SkipSlowSubscribers"/>.
     /// </remarks>
     public IReadOnlyCollection<string> WaitForSlowSubscribers { get; set; } = [];
 
@@ -121,12 +128,12 @@ public sealed record MessagingOptions
         RequireDuration(CallTimeout, nameof(CallTimeout));
         RequireDuration(MaxPublishWait, nameof(MaxPublishWait));
         RequireDuration(ResumeTime, nameof(ResumeTime));
-        Require(
-            WaitForSlowSubscribers is not null,
-            nameof(WaitForSlowSubscribers),
-            "must be a list of topics, which may be empty"
-        );
+        RequireTopics(SkipSlowSubscribers, nameof(SkipSlowSubscribers));
+        RequireTopics(WaitForSlowSubscribers, nameof(WaitForSlowSubscribers));
     }
+
+    private static void RequireTopics(IReadOnlyCollection<string>? topics, string field) =>
+        Require(topics is not null, field, "must be a list of topics, which may be empty");
 
     private static void RequireBytes(int value, string field) =>
         Require(

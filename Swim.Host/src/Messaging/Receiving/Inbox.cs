@@ -28,7 +28,12 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
 
     public long GrantedAt { get; set; }
 
-    public bool IsFull => Subscribers.Exists(static subscriber => subscriber.IsFull);
+    public long Now => clock.Now;
+
+    /// <summary>Whether the senders must wait. A subscriber that has stalled makes them wait only if all subscribers have stalled.</summary>
+    public bool IsFull =>
+        Subscribers.Exists(static one => one.SetsPace)
+        || (Subscribers.Count > 0 && Subscribers.TrueForAll(static one => one.HasStalled));
 
     /// <summary>A cached result of <see cref="ConfirmedAt"/>, which was computed at most 100 ms ago.</summary>
     public long LastConfirmedAt => clock.Now < _recomputeAt ? _confirmedAt : ConfirmedAt();
@@ -77,6 +82,24 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 
     /// <summary>Whether the queue is full. Set when the queue reaches its limit, and cleared when half of it is read.</summary>
     public bool IsFull { get; private set; }
+
+    /// <summary>When the queue became full or was last read, whichever is later.</summary>
+    public long MovedAt { get; private set; }
+
+    /// <summary>Whether the queue is full and has long not been read. <see cref="QueueCredit"/> sets this property, and a read clears it.</summary>
+    public bool HasStalled { get; set; }
+
+    /// <summary>Whether the queue is full, and its reader still reads.</summary>
+    public bool SetsPace => IsFull && !HasStalled;
+
+    /// <summary>Since when messages have waited in the queue without any read; null if the queue is empty.</summary>
+    public long? UnreadSince { get; private set; }
+
+    /// <summary>The topics whose publishes seem to have blocked the reader. <see cref="PublishCycles"/> adds them, and an empty queue clears them.</summary>
+    public HashSet<string> BlockingTopics { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The time before which the publishes of <see cref="BlockingTopics"/> wait for no full queue.</summary>
+    public long DrainsUntil { get; set; }
 
     /// <summary>The bytes by which the queue exceeds its limit.</summary>
     public long Excess => _bytes - limit;
@@ -129,6 +152,8 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 
         _queue.Enqueue((message, inbox.LastConfirmedAt));
         _bytes += CostOf(message);
+        UnreadSince ??= inbox.Now;
+        MovedAt = IsFull ? MovedAt : inbox.Now;
         IsFull |= _bytes >= limit;
         WakeReader();
     }
@@ -167,6 +192,14 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
             _openGaps.Remove(message.Sender);
         }
 
+        if (_queue.Count == 0)
+        {
+            BlockingTopics.Clear();
+        }
+
+        UnreadSince = _queue.Count == 0 ? null : inbox.Now;
+        MovedAt = inbox.Now;
+        HasStalled = false;
         _bytes -= CostOf(message);
         IsFull &= _bytes > limit / 2;
         FreedBytes = IsFull ? FreedBytes + CostOf(message) : 0;

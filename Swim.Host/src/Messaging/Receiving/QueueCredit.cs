@@ -11,10 +11,13 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
 
     private const long MaxExcess = 1L << 30;
 
+    // A full queue has stalled after this time without a read. The time is shorter than SendTimeout, so that the senders continue before they fail.
+    private long StallTicks => state.Options.SendTimeout.Ticks / 10 * 9;
+
     /// <summary>
     /// Whether a queue is so far over its limit that further messages are refused. What a sender has in flight when it is asked to wait still
-    /// arrives: its buffer, and one more message. Only a sender with a far larger buffer than this member's, or a sender that ignores the request,
-    /// causes an overflow.
+    /// arrives: its buffer, and one more message. Only a sender with a far larger buffer than this member's, a sender that ignores the request,
+    /// or a subscriber that has stalled beside others causes an overflow.
     /// </summary>
     public bool IsOverflowing(Subscriber subscriber)
     {
@@ -28,6 +31,26 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
         {
             channel.LocalFullQueues[inbox.Name] = 0;
             messenger.Writer.SendStatus(channel);
+            state.WakeAt(state.Now + GrantPeriod);
+        }
+    }
+
+    /// <summary>Finds the subscribers that have stalled, so that they do not keep the messages from the other subscribers of their name.</summary>
+    public void PassStalledSubscribers()
+    {
+        foreach (var inbox in messenger.Subscriptions.Inboxes.Values.Where(one => one.Paused.Count > 0))
+        {
+            var dueAt = state.Now + StallTicks;
+
+            foreach (var subscriber in inbox.Subscribers.Where(one => one.SetsPace))
+            {
+                var stallsAt = subscriber.MovedAt + StallTicks;
+                subscriber.HasStalled = state.Now >= stallsAt;
+                dueAt = subscriber.HasStalled ? dueAt : Math.Min(dueAt, stallsAt);
+            }
+
+            state.WakeAt(Math.Max(dueAt, state.Now + GrantPeriod));
+            ResumeIfRoom(inbox);
         }
     }
 
@@ -64,13 +87,20 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
     /// </summary>
     private void GrantCredit(Inbox inbox)
     {
-        if (state.Now - inbox.GrantedAt < GrantPeriod || inbox.Paused.Count == 0)
+        if (inbox.Paused.Count == 0)
         {
             return;
         }
 
-        var full = inbox.Subscribers.FindAll(subscriber => subscriber.IsFull);
-        var credit = full.Min(subscriber => subscriber.FreedBytes) / 2 / inbox.Paused.Count;
+        // The grant must follow soon even without a further read, because the senders count their timeout from the last grant.
+        if (state.Now - inbox.GrantedAt < GrantPeriod)
+        {
+            state.WakeAt(inbox.GrantedAt + GrantPeriod);
+            return;
+        }
+
+        var full = inbox.Subscribers.FindAll(subscriber => subscriber.SetsPace);
+        var credit = full.Count == 0 ? 0 : full.Min(one => one.FreedBytes) / 2 / inbox.Paused.Count;
 
         if (credit == 0)
         {

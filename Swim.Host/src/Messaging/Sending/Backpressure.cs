@@ -1,10 +1,12 @@
 namespace Swim.Host;
 
-/// <summary>Makes a message wait while its receiver has no room, and skips subscribers that are too slow (R20.5).</summary>
+/// <summary>Makes a message wait while its receiver has no room, and skips subscribers as the <see cref="Pacing"/> of a topic says (R20.5).</summary>
 internal sealed class Backpressure(Messenger messenger, MessengerState state)
 {
-    // After a publish has timed out on a subscriber, publishes do not wait for that subscriber during this multiple of the timeout.
+    // After a topic has skipped a slow subscriber, its publishes do not wait for that subscriber during this multiple of MaxPublishWait.
     private const int SkipFactor = 10;
+
+    private readonly PublishCycles _cycles = new(messenger, state);
 
     /// <summary>
     /// Puts a message into the outbox of a channel, or else into the lane where the messages of its name wait for room. A publish that must not wait
@@ -17,17 +19,15 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         var isPublish = transmission.Kind == RecordKind.Published;
         transmission.Receiver = isPublish ? null : channel.Peer.Identity;
 
-        if (HasRoom(channel, name, transmission) && lane is not { Waiters.Count: > 0 })
+        if (MayAdmit(channel, lane, transmission))
         {
             Admit(channel, lane, transmission);
             return;
         }
 
         lane = LaneOf(channel, name);
-        var isSkipped =
-            lane.IsStalled || state.Now < lane.SkippedUntil || channel.Presence != Presence.Present;
 
-        if (!(isPublish && isSkipped) && TryReserve(transmission))
+        if (!(isPublish && IsSkipped(channel, lane, name)) && TryReserve(transmission))
         {
             lane.BlockedSince = lane.Waiters.Count == 0 ? state.Now : lane.BlockedSince;
             transmission.Waiters ??= [];
@@ -41,7 +41,8 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
         else if (isPublish)
         {
-            Skip(channel, name);
+            lane.Miss(lane.Waiters.Last, 1);
+            NoteSkipped(lane, transmission, channel.Presence == Presence.Present);
         }
         else
         {
@@ -49,12 +50,20 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Skips a channel for one publish. The subscriber gets a gap in place of the message.</summary>
-    public void Skip(PeerChannel channel, string topic)
+    /// <summary>Whether a publish would wait for any of these subscribers.</summary>
+    public bool MustWait(HashSet<PeerChannel> subscribers, Transmission publish)
     {
-        var lane = LaneOf(channel, topic);
-        lane.Miss(lane.Waiters.Last, 1);
-        state.Telemetry.Dropped(topic);
+        foreach (var channel in subscribers)
+        {
+            var lane = channel.Lanes.Count == 0 ? null : channel.Lanes.GetValueOrDefault(publish.Name);
+
+            if (!MayAdmit(channel, lane, publish) && !IsSkipped(channel, lane, publish.Name))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Moves waiting messages into the outbox while the channel has room. The lanes take turns, so that a busy name starves no other name.</summary>
@@ -80,8 +89,13 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
 
             if (next is null or { Kind: RecordKind.Published })
             {
-                lane.IsStalled = false;
-                lane.BlockedSince = state.Now;
+                NoteProgress(lane);
+            }
+
+            // The subscriber has caught up.
+            if (IsPaced(lane.Name) && channel.CreditFor(lane.Name) is null)
+            {
+                lane.SkippedUntil = 0;
             }
 
             ReportMissed(lane);
@@ -111,8 +125,23 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
         }
     }
 
-    public void OnCredit(PeerChannel channel, Dictionary<string, long> granted)
+    /// <summary>
+    /// Handles the credit of a status. A subscriber makes progress if it grants credit, or acknowledges a part of a full outbox, even if that is too
+    /// little for the next message.
+    /// </summary>
+    /// <param name="hasAcknowledged">Whether the status has acknowledged further records.</param>
+    public void OnCredit(PeerChannel channel, Dictionary<string, long> granted, bool hasAcknowledged)
     {
+        foreach (var (name, lane) in channel.Lanes)
+        {
+            var isEmptyingOutbox = hasAcknowledged && channel.CreditFor(name) is not <= 0;
+
+            if (IsPaced(name) && (granted.GetValueOrDefault(name) > 0 || isEmptyingOutbox))
+            {
+                NoteProgress(lane);
+            }
+        }
+
         channel.SetCredit(granted, maxCredit: state.Options.BufferBytes);
         AdmitWaiters(channel);
     }
@@ -121,7 +150,10 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     {
         if (transmission.Kind != RecordKind.Call && transmission.Waiters is not { Count: > 0 })
         {
-            messenger.Transmissions.End(transmission, null);
+            var failure = transmission.Unreached is { } channel
+                ? MessageErrors.Unreached(channel, transmission.Name)
+                : null;
+            messenger.Transmissions.End(transmission, failure);
         }
     }
 
@@ -150,11 +182,23 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     public void SkipSlowSubscribers(Transmission transmission)
     {
         transmission.Deadline = MemberClock.Never;
+        var pacing = messenger.Publications.PacingOf(transmission.Name)!.Value;
+        var wait = WaitOf(pacing);
+        var lanes = transmission.Waiters!.Select(node => node.Value.Lane).ToList();
 
-        foreach (var lane in transmission.Waiters!.Select(node => node.Value.Lane).ToList())
+        if (pacing != Pacing.Skip)
         {
-            var wait = PublishWaitOf(lane.Name);
+            LookForCycle(transmission, lanes.Min(lane => lane.BlockedSince), wait);
+        }
+
+        foreach (var lane in lanes)
+        {
             var skipAt = lane.BlockedSince + wait.Ticks;
+
+            if (transmission.CycleDeadline < skipAt && _cycles.Skips(lane.Channel, lane.Name))
+            {
+                skipAt = transmission.CycleDeadline;
+            }
 
             if (state.Now < skipAt)
             {
@@ -164,16 +208,20 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
             }
 
             lane.IsStalled = true;
-            lane.SkippedUntil = IsPaced(lane.Name) ? state.Now : state.Clock.After(SkipFactor * wait);
-            var advice = IsPaced(lane.Name)
-                ? "It has read nothing in that time"
-                : "To wait for each subscriber that keeps reading, add the topic to WaitForSlowSubscribers";
-            Log.SubscriberSkipped(state.Logger, $"{lane.Channel.Peer}", lane.Name, wait, advice);
-            SkipPublishes(lane);
+            lane.SkippedUntil = state.Clock.After(TimeWithoutWaits(pacing));
+            Log.SubscriberSkipped(state.Logger, $"{lane.Channel.Peer}", lane.Name, wait);
+            SkipPublishes(lane, isPresent: true);
         }
     }
 
-    public void SkipPublishes(Lane lane)
+    /// <summary>How long a publish waits for a subscriber whose lane makes no progress.</summary>
+    public TimeSpan WaitOf(Pacing pacing) =>
+        pacing != Pacing.Skip && state.Options.SendTimeout > state.Options.MaxPublishWait
+            ? state.Options.SendTimeout
+            : state.Options.MaxPublishWait;
+
+    /// <param name="isPresent">Whether the other process is present, and still subscribes.</param>
+    public void SkipPublishes(Lane lane, bool isPresent)
     {
         for (var node = lane.Waiters.First; node is not null; )
         {
@@ -182,7 +230,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
             if (node.Value.Transmission is { Kind: RecordKind.Published } publish)
             {
                 lane.Remove(node, isMissed: true);
-                state.Telemetry.Dropped(lane.Name);
+                NoteSkipped(lane, publish, isPresent);
                 EndIfAccepted(publish);
             }
 
@@ -195,7 +243,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     {
         foreach (var lane in channel.Lanes.Values)
         {
-            SkipPublishes(lane);
+            SkipPublishes(lane, isPresent: false);
 
             while (lane.Waiters.First is { Value.Transmission: var transmission })
             {
@@ -239,8 +287,33 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     public SwimMessageException TooMuchWaits() =>
         MessageErrors.Limit(nameof(state.Options.MaxWaitingBytes), state.Options.MaxWaitingBytes);
 
+    /// <summary>Gives a publish in a cycle a deadline that no later progress moves, because that progress comes from the other members' timeouts.</summary>
+    private void LookForCycle(Transmission publish, long blockedSince, TimeSpan wait)
+    {
+        var detectAt = blockedSince + PublishCycles.DetectionTicks(wait);
+
+        if (state.Now < detectAt)
+        {
+            publish.Deadline = detectAt;
+            state.WakeAt(detectAt);
+        }
+        else if (_cycles.Detect(publish.Name, wait))
+        {
+            publish.CycleDeadline = Math.Min(publish.CycleDeadline, blockedSince + wait.Ticks);
+        }
+    }
+
     private static Lane LaneOf(PeerChannel channel, string name) =>
         channel.Lanes.GetValueOrDefault(name) ?? (channel.Lanes[name] = new Lane(channel, name));
+
+    private bool MayAdmit(PeerChannel channel, Lane? lane, Transmission transmission) =>
+        HasRoom(channel, transmission.Name, transmission) && lane is not { Waiters.Count: > 0 };
+
+    /// <summary>Whether a publish that finds no room skips the channel without a wait.</summary>
+    private bool IsSkipped(PeerChannel channel, Lane? lane, string topic) =>
+        channel.Presence != Presence.Present
+        || (lane is not null && (lane.IsStalled || state.Now < lane.SkippedUntil))
+        || _cycles.Skips(channel, topic);
 
     /// <summary>
     /// Whether a channel can accept a message now. R20.12: the call of a feature may exceed the usual limit of the outbox, because the application
@@ -256,18 +329,43 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
             );
         var isPublish = transmission is null or { Kind: RecordKind.Published };
 
-        // A publish usually may not use credit, because a subscriber that reads slowly must not set the pace for all other subscribers.
+        // A topic that skips may not use credit, because a subscriber that reads slowly must not set the pace for all other subscribers.
         return hasRoomInOutbox
             && (channel.CreditFor(name) is not { } credit || (credit > 0 && (!isPublish || IsPaced(name))));
     }
 
     /// <summary>Whether the publishes of a topic wait for each subscriber that reads at all, as sends do.</summary>
-    private bool IsPaced(string topic) => state.Options.WaitForSlowSubscribers.Contains(topic);
+    private bool IsPaced(string topic) =>
+        messenger.Publications.PacingOf(topic) is Pacing.WaitOrFail or Pacing.WaitOrSkip;
 
-    private TimeSpan PublishWaitOf(string topic) =>
-        IsPaced(topic) && state.Options.SendTimeout > state.Options.MaxPublishWait
-            ? state.Options.SendTimeout
-            : state.Options.MaxPublishWait;
+    /// <summary>
+    /// For how long after a timeout no publish waits for the subscriber, even if the subscriber reads again. Handlers that publish to each other need
+    /// that time to empty their queues, because each would otherwise wait again after one message.
+    /// </summary>
+    private TimeSpan TimeWithoutWaits(Pacing pacing) =>
+        pacing switch
+        {
+            Pacing.WaitOrFail => WaitOf(pacing),
+            Pacing.WaitOrSkip => TimeSpan.Zero,
+            _ => SkipFactor * WaitOf(pacing),
+        };
+
+    private void NoteProgress(Lane lane)
+    {
+        lane.IsStalled = false;
+        lane.BlockedSince = state.Now;
+    }
+
+    /// <summary>Counts a skipped message. A process that is down or has stopped is no subscriber, so skipping it fails no publish.</summary>
+    private void NoteSkipped(Lane lane, Transmission publish, bool isPresent)
+    {
+        state.Telemetry.Dropped(lane.Name);
+
+        if (isPresent && messenger.Publications.PacingOf(lane.Name) == Pacing.WaitOrFail)
+        {
+            publish.Unreached = lane.Channel;
+        }
+    }
 
     private void Admit(PeerChannel channel, Lane? lane, Transmission transmission)
     {

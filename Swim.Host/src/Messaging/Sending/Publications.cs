@@ -20,7 +20,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
             return lack;
         }
 
-        _publications[topic] = new Publication();
+        _publications[topic] = new Publication(ChoosePacing(topic));
         messenger.Offer.Declare();
 
         foreach (var peer in state.Peers.SubscribersOf(topic).ToList())
@@ -50,7 +50,23 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
 
     public void Publish(Transmission transmission)
     {
-        foreach (var channel in CountMessage(transmission.Name).Subscribers)
+        var publication = _publications[transmission.Name];
+
+        // A publish that is refused reaches no subscriber, so the application can repeat it.
+        if (
+            publication.Pacing == Pacing.WaitOrFail
+            && messenger.Backpressure.MustWait(publication.Subscribers, transmission)
+            && !messenger.Backpressure.TryReserve(transmission)
+        )
+        {
+            messenger.Transmissions.End(transmission, messenger.Backpressure.TooMuchWaits());
+            return;
+        }
+
+        publication.PublishedAt = state.Now;
+        publication.Count++;
+
+        foreach (var channel in publication.Subscribers)
         {
             messenger.Backpressure.Enqueue(channel, transmission);
         }
@@ -59,10 +75,15 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
 
         if (!transmission.HasEnded)
         {
-            transmission.Deadline = state.Clock.After(state.Options.MaxPublishWait);
+            var wait = messenger.Backpressure.WaitOf(publication.Pacing);
+            var isPaced = publication.Pacing != Pacing.Skip;
+            transmission.Deadline = state.Now + (isPaced ? PublishCycles.DetectionTicks(wait) : wait.Ticks);
             state.WakeAt(transmission.Deadline);
         }
     }
+
+    /// <summary>Returns the pacing of a topic; null for a name that this member does not publish.</summary>
+    public Pacing? PacingOf(string name) => _publications.GetValueOrDefault(name)?.Pacing;
 
     /// <summary>Whether another member is known to subscribe to a topic that this member publishes.</summary>
     public bool HasSubscribers(string topic) => _publications[topic].Subscribers.Any(one => !one.IsLocal);
@@ -96,12 +117,13 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         }
     }
 
-    private Publication CountMessage(string topic)
+    /// <summary>R20.5: the topics of features skip slow subscribers, because each feature repairs a gap, and must not wait for one member.</summary>
+    private Pacing ChoosePacing(string topic)
     {
-        var publication = _publications[topic];
-        publication.PublishedAt = state.Now;
-        publication.Count++;
-        return publication;
+        var owner = messenger.Subscriptions.Inboxes.GetValueOrDefault(topic)?.Owner ?? NameOwners.Of(topic);
+        return state.Options.WaitForSlowSubscribers.Contains(topic) ? Pacing.WaitOrSkip
+            : owner == NameOwner.Feature || state.Options.SkipSlowSubscribers.Contains(topic) ? Pacing.Skip
+            : Pacing.WaitOrFail;
     }
 
     /// <summary>
@@ -165,7 +187,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
 
         if (channel.Lanes.TryGetValue(topic, out var lane))
         {
-            messenger.Backpressure.SkipPublishes(lane);
+            messenger.Backpressure.SkipPublishes(lane, isPresent: false);
             messenger.Backpressure.ReportMissed(lane);
         }
 
@@ -176,8 +198,10 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     }
 
     /// <summary>A topic that this member publishes.</summary>
-    private sealed class Publication
+    private sealed class Publication(Pacing pacing)
     {
+        public Pacing Pacing => pacing;
+
         public HashSet<PeerChannel> Subscribers { get; } = [];
 
         /// <summary>The number of messages that were published under this member's present identity.</summary>

@@ -31,6 +31,9 @@ internal sealed class Transmission(
     public TimeSpan Timeout { get; set; }
     public long Deadline { get; set; }
 
+    /// <summary>For a publish in a cycle of handlers, when it skips all full queues, even if they have made progress.</summary>
+    public long CycleDeadline { get; set; } = MemberClock.Never;
+
     /// <summary>When the wait for gossip about the receiver ends; null while this member joins.</summary>
     public long? RouteBy { get; set; }
 
@@ -42,6 +45,9 @@ internal sealed class Transmission(
 
     /// <summary>The nodes in the lanes where the message waits: one node for each receiver that has no room yet.</summary>
     public HashSet<LinkedListNode<Waiter>>? Waiters { get; set; }
+
+    /// <summary>For a publish that must reach all subscribers, a channel that it has skipped although the other process is present.</summary>
+    public PeerChannel? Unreached { get; set; }
 
     /// <summary>The bytes that this transmission counts toward MaxWaitingBytes.</summary>
     public int WaitingBytes { get; set; }

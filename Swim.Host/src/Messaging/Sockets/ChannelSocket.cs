@@ -86,6 +86,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
         {
             SocketError.Success => SocketEnd.Closed,
             SocketError.ConnectionRefused => SocketEnd.Refused,
+            SocketError.AccessDenied => SocketEnd.Rejected,
             SocketError.ConnectionReset or SocketError.ConnectionAborted or SocketError.Shutdown =>
                 SocketEnd.Reset,
             _ => SocketEnd.Failed,
@@ -169,6 +170,7 @@ internal sealed class ChannelSocket : IChannelSocket, IServedSocket
                 socket.Bind(new IPEndPoint(source, 0));
             }
 
+            ConnectResult.Prepare(socket);
             _streams.Network?.Dial(socket, remote);
             socket.Connect(remote);
         }

@@ -24,6 +24,7 @@ internal sealed class MessengerDriver : IMessengerEffects
     private Action<MemberOffer>? _declare;
     private Action<Closure>? _examine;
     private Action<NodeIdentity, TcpObservation>? _noteTcp;
+    private Action<NodeIdentity, DialEnd>? _noteDial;
     private Action<NodeIdentity, ChannelSegment>? _send;
     private volatile MemberOffer? _offer;
 
@@ -53,6 +54,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         Action<MemberOffer> declare,
         Action<Closure> examine,
         Action<NodeIdentity, TcpObservation> noteTcp,
+        Action<NodeIdentity, DialEnd> noteDial,
         Action<NodeIdentity, ChannelSegment> send
     )
     {
@@ -61,6 +63,7 @@ internal sealed class MessengerDriver : IMessengerEffects
         _declare = declare;
         _examine = examine;
         _noteTcp = noteTcp;
+        _noteDial = noteDial;
         _send = send;
 
         if (_offer is not null)
@@ -143,6 +146,8 @@ internal sealed class MessengerDriver : IMessengerEffects
     void IMessengerEffects.Examine(Closure closure) => _examine!(closure);
 
     void IMessengerEffects.NoteTcp(NodeIdentity to, TcpObservation sign) => _noteTcp!(to, sign);
+
+    void IMessengerEffects.NoteDial(NodeIdentity to, DialEnd end) => _noteDial!(to, end);
 
     void IMessengerEffects.SendSegment(NodeIdentity to, ChannelSegment segment) => _send!(to, segment);
 

@@ -25,15 +25,9 @@ internal static partial class Log
     [LoggerMessage(
         92,
         LogLevel.Warning,
-        "{Member} had no room for '{Topic}' within {Wait}, so it misses messages until it has caught up. {Advice}"
+        "{Member} had no room for '{Topic}' within {Wait}, so it misses messages until it has caught up"
     )]
-    public static partial void SubscriberSkipped(
-        ILogger logger,
-        string member,
-        string topic,
-        TimeSpan wait,
-        string advice
-    );
+    public static partial void SubscriberSkipped(ILogger logger, string member, string topic, TimeSpan wait);
 
     [LoggerMessage(
         93,
@@ -53,7 +47,7 @@ internal static partial class Log
     [LoggerMessage(
         95,
         LogLevel.Warning,
-        "The handler of '{Name}' has missed messages from {Member}: {Count}. If it is too slow for a topic, add that to WaitForSlowSubscribers at the publisher"
+        "The handler of '{Name}' has missed messages from {Member}: {Count}"
     )]
     public static partial void MessagesMissed(ILogger logger, string name, NodeIdentity member, string count);
 
@@ -67,7 +61,7 @@ internal static partial class Log
     [LoggerMessage(
         97,
         LogLevel.Warning,
-        "The member stopped before the handler of '{Name}' had read all its messages ({Count} were left). Raise LeaveTimeout to give it more time"
+        "The member stopped before the handler of '{Name}' had read all its messages ({Count} were left), because the time for the shutdown was over. Check whether the handler hangs, or raise the host's ShutdownTimeout"
     )]
     public static partial void MessagesUnhandled(ILogger logger, string name, int count);
 

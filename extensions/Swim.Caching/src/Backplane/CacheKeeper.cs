@@ -335,6 +335,8 @@ internal sealed class CacheKeeper : Extension
                 $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",
             _ when _catchUp.IsPremature => "the tags of other members have not arrived yet",
+            _ when MayBeCutOff && View.Admission != Admission.Admitted =>
+                "its member is not admitted to a cluster yet",
             _ when MayBeCutOff => "this instance reaches no other member",
             { HasLeft: true } when _instances.UnconfirmedTime <= CacheInstances.StallTime =>
                 "its member has left the cluster",

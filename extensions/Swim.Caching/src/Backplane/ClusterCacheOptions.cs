@@ -26,14 +26,15 @@ public sealed class ClusterCacheOptions
 
     /// <summary>
     /// How long an unreachable instance is assumed to be still running behind a network partition, where its
-    /// removals would be missed. The default is 2 minutes.
+    /// removals would be missed. With the default, <see cref="TimeSpan.MaxValue"/>, that assumption lasts until there is
+    /// evidence that the instance has ended, or the cluster has forgotten it.
     /// </summary>
     /// <remarks>
-    /// The value is from zero to one day, or <see cref="Timeout.InfiniteTimeSpan"/>. During this time the
-    /// in-memory entries expire after <see cref="MaxStaleTime"/>. The smaller side of a partition keeps the
+    /// Another value is from zero to one day, or <see cref="Timeout.InfiniteTimeSpan"/>. While the assumption lasts, the
+    /// in-memory entries expire after <see cref="MaxStaleTime"/>. With a time, the smaller side of a partition keeps the
     /// assumption until the partition ends.
     /// </remarks>
-    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.FromMinutes(2);
+    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>
     /// Whether a removal completes only after all instances have applied it. The default is false.
@@ -75,6 +76,7 @@ public sealed class ClusterCacheOptions
 
         Require(
             MaxPartitionTime == Timeout.InfiniteTimeSpan
+                || MaxPartitionTime == TimeSpan.MaxValue
                 || (MaxPartitionTime >= TimeSpan.Zero && MaxPartitionTime <= TimeSpan.FromDays(1)),
             nameof(MaxPartitionTime),
             $"must be from zero to a day, or Timeout.InfiniteTimeSpan, but is {MaxPartitionTime}"

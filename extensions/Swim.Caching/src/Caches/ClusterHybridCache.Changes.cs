@@ -3,7 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace Swim.Caching;
 
 /// <content>Handles this instance's changes, which go first to the second level and then to the other instances, and the removals of other instances.</content>
-internal partial class ClusterHybridCache
+internal sealed partial class ClusterHybridCache
 {
     // Limits the removals that go to the second level together. Other instances are told after each part, because their repairs need prompt removals.
     private const int SecondLevelPartSize = 64;
@@ -30,12 +30,6 @@ internal partial class ClusterHybridCache
         if (CircuitsFor(tags) is { } circuits)
         {
             await circuits.SetAsync(key, value, options, tags, cancellationToken).ConfigureAwait(false);
-            return;
-        }
-
-        if (DeferredStore.For(key) is { } store)
-        {
-            await store.StoreAsync(value, options, cancellationToken).ConfigureAwait(false);
             return;
         }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Caching.Hybrid;
 
@@ -8,8 +7,7 @@ namespace Swim.Caching;
 /// Microsoft's cache, with its removals sent to the other instances. This file has the reads. The first level is the in-process memory, and the second level
 /// is the distributed cache that all instances share.
 /// </summary>
-/// <remarks><see cref="ContextOverload"/> creates this cache, and may derive a class from it at run time.</remarks>
-internal partial class ClusterHybridCache : HybridCache, ILocalCache
+internal sealed partial class ClusterHybridCache : HybridCache, ILocalCache
 {
     private readonly Backplane _backplane;
     private readonly RecentWrites _writes;
@@ -51,62 +49,16 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         HybridCacheEntryOptions? options = null,
         IEnumerable<string>? tags = null,
         CancellationToken cancellationToken = default
-    ) =>
-        DeferredStore.Follows<TState>(options)
-            ? ReadBeforeStoreAsync(key, state, factory, options, tags, cancellationToken)
-            : ReadAsync(key, new Loader<TState, T>(state, factory, null), options, tags, cancellationToken);
+    ) => ReadAsync(key, new Loader<TState, T>(state, factory, null), options, tags, cancellationToken);
 
-    /// <summary>The body of the overload whose factory gets the context of its entry.</summary>
-    protected internal ValueTask<T> ReadWithContextAsync<TState, T, TContext>(
+    public override ValueTask<T> GetOrCreateAsync<TState, T>(
         string key,
         TState state,
-        Func<TState, TContext, CancellationToken, ValueTask<T>> factory,
-        HybridCacheEntryOptions? options,
-        IEnumerable<string>? tags,
-        CancellationToken cancellationToken
-    )
-    {
-        var loader = new Loader<
-            (TState State, Func<TState, TContext, CancellationToken, ValueTask<T>> Factory),
-            T
-        >((state, factory), null, static (call, context, stop) =>
-            call.Factory(call.State, (TContext)context, stop)
-        );
-        return ReadAsync(key, loader, options, tags, cancellationToken);
-    }
-
-    /// <summary>Calls the overload with a context on another cache. Only the class that <see cref="ContextOverload"/> derives can name that overload.</summary>
-    protected internal virtual ValueTask<T> AskWithContextAsync<TState, T>(
-        HybridCache cache,
-        string key,
-        TState state,
-        Func<TState, object, CancellationToken, ValueTask<T>> factory,
-        HybridCacheEntryOptions? options,
-        IEnumerable<string>? tags,
-        CancellationToken cancellationToken
-    ) => throw new UnreachableException();
-
-    /// <summary>
-    /// Begins a <see cref="DeferredStore"/>, and reads the key. The method is not async, because the store must stay in its caller's async flow.
-    /// </summary>
-    private ValueTask<T> ReadBeforeStoreAsync<TState, T>(
-        string key,
-        TState state,
-        Func<TState, CancellationToken, ValueTask<T>> factory,
-        HybridCacheEntryOptions? options,
-        IEnumerable<string>? tags,
-        CancellationToken cancellationToken
-    )
-    {
-        var store = new DeferredStore(_backplane.Removals, key, tags);
-        store.Begin();
-        var loader = new Loader<TState, T>(
-            state,
-            (known, stop) => store.LoadAsync(Levels.Cache, known, factory, stop),
-            null
-        );
-        return ReadAsync(key, loader, options, tags, cancellationToken);
-    }
+        Func<TState, HybridCacheEntryContext, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options = null,
+        IEnumerable<string>? tags = null,
+        CancellationToken cancellationToken = default
+    ) => ReadAsync(key, new Loader<TState, T>(state, null, factory), options, tags, cancellationToken);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ValueTask<T> ReadAsync<TState, T>(
@@ -120,7 +72,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
         if (CircuitsFor(tags) is { } circuits)
         {
             return loader.FactoryWithContext is { } factory
-                ? AskWithContextAsync(circuits, key, loader.State, factory, options, tags, cancellationToken)
+                ? circuits.GetOrCreateAsync(key, loader.State, factory, options, tags, cancellationToken)
                 : circuits.GetOrCreateAsync(
                     key,
                     loader.State,
@@ -213,7 +165,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
     private readonly record struct Loader<TState, T>(
         TState State,
         Func<TState, CancellationToken, ValueTask<T>>? Factory,
-        Func<TState, object, CancellationToken, ValueTask<T>>? FactoryWithContext
+        Func<TState, HybridCacheEntryContext, CancellationToken, ValueTask<T>>? FactoryWithContext
     );
 
     /// <summary>
@@ -240,8 +192,7 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
             CancellationToken cancellationToken
         ) =>
             NeedsContext
-                ? Cache!.AskWithContextAsync(
-                    inner,
+                ? inner.GetOrCreateAsync(
                     Key,
                     this,
                     static (read, context, stop) => read.LoadAsync(context, stop),
@@ -258,10 +209,13 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
                     cancellationToken
                 );
 
-        protected abstract ValueTask<T> CallFactoryAsync(object? context, CancellationToken stop);
+        protected abstract ValueTask<T> CallFactoryAsync(
+            HybridCacheEntryContext? context,
+            CancellationToken stop
+        );
 
         /// <summary>Runs the caller's factory. The method is not async, because its caller must see the <see cref="CacheOperation"/> that it sets.</summary>
-        private ValueTask<T> LoadAsync(object? context, CancellationToken stop)
+        private ValueTask<T> LoadAsync(HybridCacheEntryContext? context, CancellationToken stop)
         {
             HasLoaded = true;
             var load = new CacheOperation(Cache!._backplane.Removals, ValueSource.Factory, Key, Tags);
@@ -305,7 +259,10 @@ internal partial class ClusterHybridCache : HybridCache, ILocalCache
             _spare = this;
         }
 
-        protected override ValueTask<T> CallFactoryAsync(object? context, CancellationToken stop) =>
+        protected override ValueTask<T> CallFactoryAsync(
+            HybridCacheEntryContext? context,
+            CancellationToken stop
+        ) =>
             context is null
                 ? _loader.Factory!(_loader.State, stop)
                 : _loader.FactoryWithContext!(_loader.State, context, stop);

@@ -29,6 +29,7 @@ internal sealed class MemoryClock : ISystemClock
                 Clock = new MemoryClock(),
                 CompactionPercentage = options.CompactionPercentage,
                 ExpirationScanFrequency = options.ExpirationScanFrequency,
+                Name = options.Name,
                 SizeLimit = options.SizeLimit,
                 TrackLinkedCacheEntries = options.TrackLinkedCacheEntries,
                 TrackStatistics = options.TrackStatistics,

@@ -63,6 +63,10 @@ internal sealed class CacheRegistration
         return registration;
     }
 
+    /// <summary>Adds a check that returns a problem which prevents startup, or null.</summary>
+    public static void AddCheck(ISwimBuilder builder, Func<IServiceProvider, string?> find) =>
+        builder.Services.AddKeyedSingleton<StartupCheck>(builder.Name, (services, _) => _ => find(services));
+
     public static ILogger LoggerOf(IServiceProvider services) =>
         services.GetService<ILoggerFactory>()?.CreateLogger(Backplane.LogCategory) ?? NullLogger.Instance;
 

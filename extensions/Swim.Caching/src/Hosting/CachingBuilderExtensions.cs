@@ -19,7 +19,8 @@ public static class CachingBuilderExtensions
     /// <remarks>
     /// Set options and serializers with <c>AddHybridCache</c> as usual, before or after this call. The method
     /// also applies to each cache that <c>AddKeyedHybridCache</c> registered before it, unless
-    /// <see cref="ClusterCacheOptions.IncludeKeyedCaches"/> is false.
+    /// <see cref="ClusterCacheOptions.IncludeKeyedCaches"/> is false. A later keyed cache needs
+    /// <see cref="AddKeyedClusterCache"/>, or the host fails to start.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
@@ -52,10 +53,10 @@ public static class CachingBuilderExtensions
             builder,
             $"cache.{options.Name}",
             options,
-            (services, backplane) => ContextOverload.CreateCache(backplane, services, CreateInner),
+            (services, backplane) => new ClusterHybridCache(backplane, services, CreateInner),
             () => OtherCache<HybridCache>(nameof(AddClusterCache))
         );
-        KeyedCaches.Of(builder.Services).AddAll(builder, options);
+        KeyedCaches.Of(builder).AddAll(builder, options);
         return builder;
 
         HybridCache CreateInner(IServiceProvider levels) =>
@@ -89,7 +90,7 @@ public static class CachingBuilderExtensions
             nameof(serviceKey),
             "must be one key, and not AnyKey"
         );
-        KeyedCaches.Of(builder.Services).Add(builder, serviceKey, CacheRegistration.OptionsOf(configure));
+        KeyedCaches.Of(builder).Add(builder, serviceKey, CacheRegistration.OptionsOf(configure));
         return builder;
     }
 

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.IO.Hashing;
 using System.Text;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Swim.Host;
 
 namespace Swim.Caching;
@@ -11,7 +13,7 @@ namespace Swim.Caching;
 /// <summary>Puts a cluster cache in the place of each of Microsoft's <see cref="HybridCache"/> registrations that has a service key.</summary>
 internal sealed class KeyedCaches
 {
-    // Limits the keyed caches that are included automatically, because each uses one of the member's 256 message names. The rest get a warning.
+    // Limits the keyed caches that are included automatically, because each uses one of the member's 256 message names. A further cache fails the start.
     private const int MaxTakenUnasked = 100;
 
     private readonly IServiceCollection _services;
@@ -19,11 +21,13 @@ internal sealed class KeyedCaches
     private readonly HashSet<object> _takenUnasked = [];
     private readonly HashSet<object> _ofOtherClasses = [];
     private bool _areOthersMeantToBeLocal;
+    private bool _areAllMeantToBeShared;
 
     private KeyedCaches(IServiceCollection services) => _services = services;
 
-    public static KeyedCaches Of(IServiceCollection services)
+    public static KeyedCaches Of(ISwimBuilder builder)
     {
+        var services = builder.Services;
         var known = services.FirstOrDefault(service => service.ServiceType == typeof(KeyedCaches));
 
         if (known?.ImplementationInstance is not KeyedCaches caches)
@@ -31,6 +35,11 @@ internal sealed class KeyedCaches
             caches = new KeyedCaches(services);
             services.AddSingleton(caches);
             OptionsWatch<MemoryDistributedCacheOptions>.AddTo(services);
+            services.AddSingleton(_ => new CreatedCaches());
+            services.AddSingleton<IPostConfigureOptions<HybridCacheOptions>>(provider =>
+                provider.GetRequiredService<CreatedCaches>()
+            );
+            CacheRegistration.AddCheck(builder, caches.FindProblems);
             services.AddSingleton<IHostedService>(provider => new StartReport(caches, provider));
         }
 
@@ -46,6 +55,7 @@ internal sealed class KeyedCaches
             return;
         }
 
+        _areAllMeantToBeShared = true;
         _ofOtherClasses.UnionWith(
             Keys().Where(key => !_taken.ContainsKey(key) && MayWrapMicrosofts(Last(key)!))
         );
@@ -116,6 +126,63 @@ internal sealed class KeyedCaches
             : $"cache.{options.Name}/{XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(text)):x8}";
     }
 
+    private static string AdviceFor(object key) =>
+        key == KeyedService.AnyKey
+            ? "Call AddKeyedClusterCache for each key that is used"
+            : "Call AddKeyedClusterCache with this key, after AddKeyedHybridCache";
+
+    /// <summary>Whether creating the service of a key creates Microsoft's cache of that key, which Swim has not taken over.</summary>
+    private static bool WrapsMicrosofts(IServiceProvider services, object key)
+    {
+        try
+        {
+            using var scope = services.CreateScope();
+            scope.ServiceProvider.GetRequiredKeyedService<HybridCache>(key);
+        }
+#pragma warning disable CA1031 // A wrapper may need a request, as for its tenant. Any real error recurs when the application uses it.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            // The wrapper may have created its inner cache before it failed.
+        }
+
+        return services.GetRequiredService<CreatedCaches>().Has($"{key}");
+    }
+
+    /// <summary>Names the caches that the application has asked to share, and whose removals would stay local.</summary>
+    private string? FindProblems(IServiceProvider services)
+    {
+        // The keys of AnyKey are unknown, so the application may have named all that it uses.
+        var late = LeftOut()
+            .Where(key =>
+                _taken.ContainsKey(key)
+                || (_areAllMeantToBeShared && (key != KeyedService.AnyKey || _taken.Count == 0))
+            )
+            .Select(key =>
+                $"Removals from the HybridCache with the key {key} would not reach other instances. {AdviceFor(key)}."
+            );
+        var wrapped = Keys()
+            .Where(key =>
+                _areAllMeantToBeShared
+                && !_taken.Keys.Any(taken => $"{taken}" == $"{key}")
+                && MayWrapMicrosofts(Last(key)!)
+                && WrapsMicrosofts(services, key)
+            )
+            .Select(key =>
+                $"The HybridCache with the key {key} wraps a cache of AddKeyedHybridCache, whose removals would not reach other instances. Call AddClusterCache or AddKeyedClusterCache before you wrap that cache."
+            );
+        List<string> problems = [.. late, .. wrapped];
+
+        return problems.Count == 0
+            ? null
+            : string.Join(
+                '\n',
+                problems.Append(
+                    "To keep the keyed caches local that AddKeyedClusterCache does not name, set IncludeKeyedCaches to false."
+                )
+            );
+    }
+
     private void Replace(ServiceDescriptor inner, CacheRegistration registration)
     {
         var key = inner.ServiceKey;
@@ -129,7 +196,7 @@ internal sealed class KeyedCaches
         {
             var backplane = registration.BackplaneOf(services);
             return backplane.Attach(
-                ContextOverload.CreateCache(backplane, services, levels =>
+                new ClusterHybridCache(backplane, services, levels =>
                     (HybridCache)inner.KeyedImplementationFactory!(levels, key)
                 )
             );
@@ -154,9 +221,17 @@ internal sealed class KeyedCaches
             .OfType<object>()
             .Distinct();
 
-    /// <summary>
-    /// Logs the keyed caches that were included automatically, and warns of those registered too late. Both are known only when the host starts.
-    /// </summary>
+    /// <summary>Notes which keyed caches of Microsoft's exist. Each reads the options that are named after its key when it is created.</summary>
+    private sealed class CreatedCaches : IPostConfigureOptions<HybridCacheOptions>
+    {
+        private readonly ConcurrentDictionary<string, bool> _names = [];
+
+        public bool Has(string key) => key.Length > 0 && _names.ContainsKey(key);
+
+        public void PostConfigure(string? name, HybridCacheOptions options) => _names[name ?? ""] = true;
+    }
+
+    /// <summary>Logs the keyed caches that were included automatically, and warns of those that may have been left out by mistake.</summary>
     private sealed class StartReport(KeyedCaches caches, IServiceProvider services) : IHostedService
     {
         public Task StartAsync(CancellationToken cancellationToken)
@@ -180,13 +255,7 @@ internal sealed class KeyedCaches
 
             foreach (var key in caches.LeftOut())
             {
-                CacheLog.LeftOut(
-                    logger,
-                    $"{key}",
-                    key == KeyedService.AnyKey
-                        ? "Call AddKeyedClusterCache for each key that is used"
-                        : "Call AddKeyedClusterCache with this key, after AddKeyedHybridCache"
-                );
+                CacheLog.LeftOut(logger, $"{key}", AdviceFor(key));
             }
 
             return Task.CompletedTask;

@@ -87,7 +87,7 @@ internal sealed class JobsHealthCheck(IMemberContext member, TimeProvider clock)
 
         if (
             running is not null
-            && job.Schedule?.NextAfter(running.StartedAt, job.TimeZone) + StateDelay < now
+            && job.Schedule?.FindNextAfter(running.StartedAt, job.TimeZone) + StateDelay < now
         )
         {
             yield return $"The job {name} has been running at {NameOf(running)} since {running.StartedAt:u}, beyond its next time.";

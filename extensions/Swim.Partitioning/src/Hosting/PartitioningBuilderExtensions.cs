@@ -18,11 +18,11 @@ public static class PartitioningBuilderExtensions
     /// Registers <see cref="IOwnership"/>, which assigns each key to one member of the cluster.
     /// </summary>
     /// <remarks>
-    /// For a named cluster, inject it with <c>[FromKeyedServices("name")]</c>. If other services share the
-    /// cluster, set <see cref="SwimOptions.InstanceOf"/>.
+    /// For a named cluster, inject it with <c>[FromKeyedServices("name")]</c>. Without a filter, only the
+    /// instances of this application own keys, or those with the same <see cref="SwimOptions.InstanceOf"/> if that is set.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
-    /// <param name="configure">Sets the options; null for all members, in equal shares. They are checked when the host starts.</param>
+    /// <param name="configure">Sets the options; null for all instances, in equal shares. They are checked when the host starts.</param>
     /// <returns>The builder.</returns>
     public static ISwimBuilder AddOwnership(
         this ISwimBuilder builder,
@@ -47,6 +47,7 @@ public static class PartitioningBuilderExtensions
             return builder;
         }
 
+        RegisteredJobs.Of(builder).AnnounceApplication();
         services.AddKeyedSingleton(name, (provider, _) =>
             new ClusterOwnership(
                 provider.GetOwnCluster(name),
@@ -125,6 +126,7 @@ public static class PartitioningBuilderExtensions
             );
         }
 
+        RegisteredJobs.Of(builder).AnnounceApplication();
         AddRunner<TJob>(builder, job, own, provider => WorkOf<TJob>(provider, builder.Name, job.Name));
         return builder;
     }
@@ -203,7 +205,7 @@ public static class PartitioningBuilderExtensions
         builder.Services.AddKeyedSingleton<IClusterLeader>(name, (provider, _) => Leader(provider));
         builder.Services.TryAddSingleton<IClusterLeader>(Leader);
         AddRunner<IClusterLeader>(builder, JobIdentity.OfLeader(name), own, provider =>
-            Leader(provider).RunAsync
+            stop => ApplicationCode.RunToEndAsync(Leader(provider).RunAsync, stop)
         );
         return builder;
 
@@ -268,7 +270,15 @@ public static class PartitioningBuilderExtensions
                 FinishTime = Timeout.InfiniteTimeSpan,
             };
             JobLimit.Of(member).AddPermanent();
-            JobRunner.Attach(member, setup);
+
+            if (job.IsLeader)
+            {
+                JobRunner.Attach(member, setup);
+            }
+            else
+            {
+                JobRunner.AttachClass(member, setup, typeof(TCategory));
+            }
         }
     }
 
@@ -290,7 +300,7 @@ public static class PartitioningBuilderExtensions
         return stop =>
             ApplicationCode.RunInScopeAsync(
                 services,
-                scope => scope.GetRequiredService<TJob>().RunAsync(stop),
+                scope => ApplicationCode.RunToEndAsync(scope.GetRequiredService<TJob>().RunAsync, stop),
                 NotDisposed
             );
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -25,6 +26,7 @@ internal sealed class RegisteredJobs
     private readonly ISwimBuilder _builder;
     private int _tagBytes;
     private int _count;
+    private bool _announcesApplication;
 
     private RegisteredJobs(ISwimBuilder builder, Shared shared)
     {
@@ -49,6 +51,19 @@ internal sealed class RegisteredJobs
         }
 
         return jobs;
+    }
+
+    /// <summary>R22.18: makes the member tell the others which application it is.</summary>
+    public void AnnounceApplication()
+    {
+        if (!_announcesApplication)
+        {
+            _announcesApplication = true;
+            _builder.AddExtension(
+                (services, member) =>
+                    LeaseChoice.Announce(member, services.GetService<IHostEnvironment>()?.ApplicationName)
+            );
+        }
     }
 
     /// <exception cref="InvalidOperationException">There is no room for another job.</exception>

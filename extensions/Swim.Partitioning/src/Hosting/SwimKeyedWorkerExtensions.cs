@@ -51,6 +51,7 @@ public static class SwimKeyedWorkerExtensions
         options.Name ??= typeof(TWorker).Name;
         var own = options.Checked();
         RegisteredJobs.Of(builder).AddWorkers(own.Name!);
+        RegisteredJobs.Of(builder).AnnounceApplication();
 
         builder.Services.TryAddScoped<TWorker>();
         builder.Services.TryAddScoped<RunOfScope>();
@@ -60,32 +61,28 @@ public static class SwimKeyedWorkerExtensions
                 "SwimKeyedWorkerRun exists only in the scope of a worker's run."
             )
         );
+        builder.Services.AddKeyedSingleton<StartupCheck>(builder.Name, (_, _) => _ => FindSingleton());
         builder.AddExtension(Attach);
         return builder;
+
+        string? FindSingleton() =>
+            builder.Services.LastOrDefault(one => one.ServiceType == typeof(TWorker) && !one.IsKeyedService)
+                is { Lifetime: ServiceLifetime.Singleton }
+                ? $"All keys of the workers {own.Name} would share one object and its fields, because {typeof(TWorker).Name} is registered as a singleton. Remove that registration, and move shared state to a service of its own."
+                : null;
 
         void Attach(IServiceProvider services, IMemberContext member)
         {
             var logger = services.GetService<ILogger<TWorker>>() ?? NullLogger<TWorker>.Instance;
             var queued = member.CreateLogger(logger);
-            var registered = builder.Services.LastOrDefault(one =>
-                one.ServiceType == typeof(TWorker) && !one.IsKeyedService
+            var setup = new WorkerSetup(
+                member.IsTestHost ? own.ForTestHost() : own,
+                ReadAsync,
+                (run, stop) => InScopeAsync(scope => RunAsync<TWorker>(scope, run, stop)),
+                member.Clock,
+                logger
             );
-
-            if (registered?.Lifetime == ServiceLifetime.Singleton)
-            {
-                WorkerLog.IsSingleton(queued, own.Name!, typeof(TWorker).Name);
-            }
-
-            WorkerRunner.Attach(
-                member,
-                new WorkerSetup(
-                    member.IsTestHost ? own.ForTestHost() : own,
-                    ReadAsync,
-                    (run, stop) => InScopeAsync(scope => RunAsync<TWorker>(scope, run, stop)),
-                    member.Clock,
-                    logger
-                )
-            );
+            WorkerRunner.AttachClass(member, setup, typeof(TWorker));
 
             // The keys may be a query that runs only when it is enumerated, so that happens within the scope.
             async Task<KeyList> ReadAsync(CancellationToken stop)

@@ -42,11 +42,14 @@ public static class ClusterJob
             : JobIdentity.OfFunction(job.Method.Name, own.Filter);
         var setup = new JobSetup(
             JobFilters.Of(member).Add(identity, own.Filter, cancellationToken),
-            job,
+            stop => ApplicationCode.RunToEndAsync(job, stop),
             member.IsTestHost ? own.ForTestHost() : own,
             TimeProvider.System,
             logger ?? NullLogger.Instance
         );
+
+        // R22.18: without an origin, this member would keep all classes of this name under one lease.
+        LeaseChoice.Announce(member, application: null);
 
         return member.HostStart.Explain(
             JobLimit.Of(member).Run(() => JobRunner.RunAsync(member, setup, cancellationToken)),

@@ -19,9 +19,9 @@ public sealed class ClusterJobOptions
     private static readonly TimeSpan TestSettleTime = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// The job's schedule: a cron expression such as <c>"0 3 * * *"</c>, or an interval such as <c>"5m"</c>
-    /// or a <see cref="TimeSpan"/>. With null, the default, the job runs once each time a member takes it
-    /// over.
+    /// The job's schedule: a cron expression such as <c>"0 3 * * *"</c>, an interval such as <c>"5m"</c>
+    /// or a <see cref="TimeSpan"/>, or <c>"never"</c> for a job that runs only on request. With null, the
+    /// default, the job runs once each time a member takes it over.
     /// </summary>
     /// <remarks>If scheduled times were missed, one run makes up for all of them.</remarks>
     public JobSchedule? Schedule { get; set; }
@@ -62,8 +62,8 @@ public sealed class ClusterJobOptions
     /// default, the name of the job's class is used.
     /// </summary>
     /// <remarks>
-    /// Without a name, classes in different namespaces or assemblies are different jobs, so set one before
-    /// you move the class.
+    /// Instances of one application share a job of one name. Different applications share it only if they have
+    /// the same class.
     /// </remarks>
     public string? Name { get; set; }
 
@@ -110,14 +110,15 @@ public sealed class ClusterJobOptions
     public TimeSpan LeaseTime { get; set; } = TimeSpan.FromSeconds(16);
 
     /// <summary>
-    /// How long members that cannot reach a majority wait before they run the job anyway, because the others
-    /// may be gone permanently. The default is 2 minutes.
+    /// How long members that cannot reach a majority wait before they run the job anyway. With the default,
+    /// <see cref="TimeSpan.MaxValue"/>, they wait for evidence that the others have ended, or for 2 minutes if the
+    /// job has <see cref="AcquireLock"/>.
     /// </summary>
     /// <remarks>
-    /// The value is from zero to one day, or <see cref="Timeout.InfiniteTimeSpan"/>. In a network partition
-    /// that lasts longer, the job runs on each side.
+    /// With a time from zero to one day, the job runs on each side of a network partition that lasts longer. With
+    /// <see cref="Timeout.InfiniteTimeSpan"/>, the members wait until an operator removes the silent members.
     /// </remarks>
-    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.FromMinutes(2);
+    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>
     /// Whether the job runs on each side of a network partition. If true, it takes no lease, and runs on the
@@ -196,13 +197,24 @@ public sealed class ClusterJobOptions
     {
         var isSlowToEnd = SettleTime > new ClusterJobOptions().SettleTime && SettleTime > LeaseTime / 4;
         var promiseTime = LeaseTime + (isSlowToEnd ? SettleTime : LeaseTime / 4);
+
+        // A lock excludes a second holder, so such a job need not wait for evidence.
+        var limit =
+            MaxPartitionTime == TimeSpan.MaxValue && AcquireLock is not null
+                ? TimeSpan.FromMinutes(2)
+                : MaxPartitionTime;
+        var waitsForEvidence = limit == TimeSpan.MaxValue;
         var times = new LeaseTimes(
             LeaseTime.Ticks,
             promiseTime.Ticks,
             SettleTime.Ticks,
-            MaxPartitionTime == Timeout.InfiniteTimeSpan ? null : new(MaxPartitionTime.Ticks)
+            waitsForEvidence || limit == Timeout.InfiniteTimeSpan ? null : new(limit.Ticks)
         );
-        return new(job.LeaseId, FilterWithoutTag(), Tag, times) { Observer = LeaseObserver };
+        return new(job.LeaseId, FilterWithoutTag(), Tag, times)
+        {
+            WaitsForEvidence = waitsForEvidence,
+            Observer = LeaseObserver,
+        };
     }
 
     /// <summary>Makes a copy for an isolated test host, which begins its jobs soon and leaves the files of production alone.</summary>
@@ -228,6 +240,7 @@ public sealed class ClusterJobOptions
         );
         Require(
             MaxPartitionTime == Timeout.InfiniteTimeSpan
+                || MaxPartitionTime == TimeSpan.MaxValue
                 || (MaxPartitionTime >= TimeSpan.Zero && MaxPartitionTime <= TimeSpan.FromDays(1)),
             nameof(MaxPartitionTime),
             $"must be from zero to a day, or Timeout.InfiniteTimeSpan, but is {MaxPartitionTime}"

@@ -14,7 +14,8 @@ public interface IClusterJob
     /// <param name="cancellationToken">
     /// Cancelled when the member stops, loses the lease, or reaches
     /// <see cref="ClusterJobOptions.TimeLimit"/>. Return within a few seconds then, because a member that
-    /// cannot reach this one does not wait longer.
+    /// cannot reach this one does not wait longer. A run that ends after its cancellation has not succeeded, even if
+    /// it returns normally.
     /// </param>
     /// <returns>
     /// A task that completes when the run ends. After a success, the job runs again at its next scheduled

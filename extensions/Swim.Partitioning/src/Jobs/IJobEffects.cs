@@ -25,8 +25,8 @@ internal interface IJobEffects
     /// <summary>Gives a hint about the job, or withdraws it if the text is null.</summary>
     void Hint(SwimHintKind kind, string? text);
 
-    /// <summary>Logs why the job waits. An entry that is no warning is dropped if the reason changes soon.</summary>
-    void LogWait(string reason, bool isWarning);
+    /// <summary>Logs why the job waits. Unless the job is stuck, the entry is dropped if the reason changes soon.</summary>
+    void LogWait(string reason, bool isStuck);
 
     /// <summary>Reports that a reason for waiting no longer holds.</summary>
     void EndWait(string reason);

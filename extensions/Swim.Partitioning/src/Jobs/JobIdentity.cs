@@ -1,6 +1,4 @@
-using System.IO.Hashing;
 using System.Runtime.CompilerServices;
-using System.Text;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -10,7 +8,7 @@ namespace Swim.Partitioning;
 /// <param name="Family">The hash that jobs with this name have in common.</param>
 /// <param name="Kind">
 /// The hash of the job's class if the class gave the job its name, the hash of the filter for a function without a name, and otherwise the hash of an empty
-/// text.
+/// text. <see cref="LeaseChoice"/> can replace it.
 /// </param>
 internal sealed record JobIdentity(string Name, string Family, string Kind)
 {
@@ -33,7 +31,10 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     /// <summary>For a job that differs from an earlier job only in its filter, the lease name of the earlier job; otherwise null.</summary>
     private string? PlainLeaseName { get; init; }
 
-    public static JobIdentity Named(string name) => new(name, HashOf(name), HashOf(""));
+    /// <summary>Whether the application has named the job, so that its kind says nothing about its class.</summary>
+    private bool IsNamed { get; init; }
+
+    public static JobIdentity Named(string name) => new(name, HashOf(name), HashOf("")) { IsNamed = true };
 
     public static JobIdentity OfClass(Type job) =>
         new(
@@ -57,6 +58,9 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
             PlainLeaseName = LeaseName,
         };
 
+    /// <summary>R22.18: the same job under another lease of its name.</summary>
+    public JobIdentity WithKind(ulong kind) => this with { Kind = $"{kind:x16}" };
+
     public static JobIdentity OfLeader(string name) =>
         new(name, HashOf($"\0leader {name}"), HashOf("")) { IsLeader = true };
 
@@ -64,12 +68,23 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
     public static string KeyNameOf(string name) =>
         name.Length <= MaxNameInKey ? name : $"{name[..(MaxNameInKey - 17)]}~{HashOf(name)}";
 
-    /// <summary>The name under which this job keeps its states if a different job has the same name.</summary>
-    public string OwnKeyName => KeyNameOf($"{Name}~{Kind}");
+    /// <summary>
+    /// The name under which this job keeps its states if a different job has the same name. It follows the class, because the order in which applications
+    /// start decides which of them has the default lease.
+    /// </summary>
+    public string OwnKeyNameAt(MemberMetadata own) =>
+        KeyNameOf(IsNamed && MarkAt(own) is { } mark ? $"{Name}~{mark.FirstClass:x8}" : $"{Name}~{Kind}");
+
+    public WorkMark? MarkAt(MemberMetadata member) => Origin.Of(member)?.MarkOf((uint)LeaseId.Family);
+
+    /// <inheritdoc cref="Origin.HaveSameWork"/>
+    public bool? IsSameAt(MemberMetadata own, MemberMetadata member) =>
+        Origin.HaveSameWork(own, member, (uint)LeaseId.Family);
 
     /// <summary>Whether a member has a different job of the same name.</summary>
-    public bool HasNamesakeAt(MemberMetadata member) =>
-        KindsByFamily.GetValue(member.Offer, KindsIn)[Family].Any(kind => kind != Kind);
+    public bool HasNamesakeAt(MemberMetadata own, MemberMetadata member) =>
+        !IsSameAt(own, member)
+        ?? KindsByFamily.GetValue(member.Offer, KindsIn)[Family].Any(kind => kind != Kind);
 
     /// <summary>R22.12: whether a member runs this job without a lease, and so knows who else has it only from the names in their offers.</summary>
     public bool NeedsNameAt(MemberMetadata member) => member.Capabilities.Contains(TurnName);
@@ -97,5 +112,5 @@ internal sealed record JobIdentity(string Name, string Family, string Kind)
             .Where(parts => parts is ["swim:lease" or "swim:turn", _, _])
             .ToLookup(parts => parts[1], parts => parts[2]);
 
-    public static string HashOf(string text) => $"{XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(text)):x16}";
+    public static string HashOf(string text) => $"{NameHash.Of(text):x16}";
 }

@@ -20,8 +20,8 @@ internal static partial class JobLog
     [LoggerMessage(5, LogLevel.Information, "The job {Job} waits: {Reason}")]
     public static partial void Waits(ILogger logger, string job, string reason);
 
-    [LoggerMessage(6, LogLevel.Warning, "The job {Job} waits: {Reason}")]
-    public static partial void LacksMembers(ILogger logger, string job, string reason);
+    [LoggerMessage(6, LogLevel.Error, "The job {Job} waits: {Reason}")]
+    public static partial void IsStuck(ILogger logger, string job, string reason);
 
     [LoggerMessage(
         7,
@@ -99,7 +99,7 @@ internal static partial class JobLog
     [LoggerMessage(
         30,
         LogLevel.Warning,
-        "The job {Job} continues without a majority, because an operator has removed {Members}. If a removed member still runs, the job may run twice"
+        "The job {Job} continues without a majority, because these members were removed or are shown to have ended: {Members}"
     )]
     public static partial void ContinuesWithoutRemoved(ILogger logger, string job, string members);
 
@@ -109,9 +109,6 @@ internal static partial class JobLog
         "The job {Job} has moved to this member. A job stays with the holder of its lease, which need not be the oldest member"
     )]
     public static partial void NotAtOldest(ILogger logger, string job);
-
-    [LoggerMessage(18, LogLevel.Warning, "The job {Job} may not do what was meant. {Reason}")]
-    public static partial void Doubtful(ILogger logger, string job, string reason);
 
     [LoggerMessage(
         19,
@@ -155,16 +152,23 @@ internal static partial class JobLog
     public static partial void NotDisposed(ILogger logger, Exception exception, string job);
 
     [LoggerMessage(
+        58,
+        LogLevel.Information,
+        "An older instance has another class of this name, so both are treated as one job. If they are different jobs, give each its own Name"
+    )]
+    public static partial void HasMoved(ILogger logger);
+
+    [LoggerMessage(
+        59,
+        LogLevel.Information,
+        "Another application has another class under this name, so each application does its own work"
+    )]
+    public static partial void HasNamesake(ILogger logger);
+
+    [LoggerMessage(
         55,
         LogLevel.Warning,
         "{Count} instances in a row have crashed or were lost while they ran the job {Job}, so its next attempt may wait for up to {Seconds:0} s. Check whether the job crashes its process, for example by using too much memory. If the processes were killed from outside, the option WaitAfterCrashes = false turns the wait off"
     )]
     public static partial void KeepsCrashing(ILogger logger, int count, string job, double seconds);
-
-    [LoggerMessage(
-        57,
-        LogLevel.Warning,
-        "The job or worker {Name} begins at this member, although its seeds have never answered: {Seeds}. {Advice}"
-    )]
-    public static partial void BeginsWithoutSeeds(ILogger logger, string name, string seeds, string advice);
 }

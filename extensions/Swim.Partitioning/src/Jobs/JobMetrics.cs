@@ -20,6 +20,9 @@ internal sealed class JobMetrics
     /// <summary>Whether this member holds the job.</summary>
     public bool IsHolder { get; set; }
 
+    /// <inheritdoc cref="JobElection.IsStuck"/>
+    public bool IsWaiting { get; set; }
+
     public void Ended(JobRunRecord run)
     {
         var tags = new TagList(_tags.All) { { "swim.job.outcome", AttributeValues.Of(run.Outcome) } };
@@ -49,6 +52,12 @@ internal sealed class JobMetrics
                 Jobs.Measure(job => job.IsHolder ? 1 : 0),
                 "{member}",
                 "1 at the member whose turn the job is, and 0 at the others."
+            );
+            meter.CreateObservableUpDownCounter(
+                "swim.job.waiting",
+                Jobs.Measure(job => job.IsWaiting ? 1 : 0),
+                "{member}",
+                "1 at a member that can neither run the job nor reach its holder, and 0 at the others."
             );
         }
 

@@ -17,7 +17,6 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private readonly JobWork _work;
     private readonly LastRunSaver _saver;
     private readonly ConcurrentDictionary<SwimHintKind, string?> _hints = [];
-    private readonly TaskCompletionSource _ended = new();
     private readonly TaskCompletionSource _stopped = new();
     private JobMetrics? _metrics;
     private bool _hasMember;
@@ -25,7 +24,6 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private (string Key, RunMark LastRun)? _sharing;
     private AwakeTime _eventAt;
     private int _writes;
-    private bool _hasWarnedOfSeeds;
 
     private JobRunner(IExtensionEffects effects, JobSetup setup)
         : base(effects)
@@ -75,12 +73,20 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         return member.Attach(effects => new JobRunner(effects, setup), clock: setup.Clock);
     }
 
+    /// <summary>Runs a job that is a class until its member stops, under the lease that the class needs.</summary>
+    public static void AttachClass(IMemberContext member, JobSetup setup, Type type) =>
+        LeaseChoice.Run(
+            member,
+            new ClassWork(type, setup.Identity.LeaseId, setup.Options.FilterWithoutTag(), setup.Logger),
+            lease => Attach(member, setup with { Identity = setup.Identity.WithKind(lease) })
+        );
+
     /// <summary>Runs a job until it is cancelled or its member stops, and ends after the job has.</summary>
     public static async Task RunAsync(IMemberContext member, JobSetup setup, CancellationToken stop)
     {
         using var driver = Attach(member, setup);
         using var stopping = stop.Register(End);
-        await driver.Shared._ended.Task.ConfigureAwait(false);
+        await driver.Shared.Ended.ConfigureAwait(false);
 
         // Wait for the member's stop, because a caller that repeats this call would otherwise restart a job that a draining member has handed over.
         var stopped = driver.Shared._stopped.Task;
@@ -106,7 +112,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             _metrics!.IsHolder,
             Schedule?.Describe(),
             Schedule is null ? null : TimeZone.Id,
-            Schedule?.NextAfter(_setup.Clock.GetUtcNow(), TimeZone),
+            Schedule?.FindNextAfter(_setup.Clock.GetUtcNow(), TimeZone),
             _hints.GetValueOrDefault(SwimHintKind.JobWaits),
             _hints.GetValueOrDefault(SwimHintKind.JobOverdue)
         );
@@ -184,7 +190,6 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     void IJobEffects.Begin(JobRun run)
     {
-        WarnIfSeedsAreSilent();
         _work.Begin(run, Turns!.UsesLease ? Lease : null, RunEnded);
     }
 
@@ -201,8 +206,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Member.SetHint(kind, Job.Name, text);
     }
 
-    void IJobEffects.LogWait(string reason, bool isWarning) =>
-        Jobs.WaitLog.Add(Job, _logger, reason, isWarning);
+    void IJobEffects.LogWait(string reason, bool isStuck) => Jobs.WaitLog.Add(Job, _logger, reason, isStuck);
 
     void IJobEffects.EndWait(string reason) => Jobs.WaitLog.Withdraw(Job, reason);
 
@@ -273,7 +277,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         {
             var now = Effects.AwakeNow;
             var wait = Turns.Step(JobView with { Calm = TimeSpan.FromTicks(now - _eventAt) });
-            _metrics!.IsHolder = Turns.IsHolder;
+            (_metrics!.IsHolder, _metrics.IsWaiting) = (Turns.IsHolder, Turns.IsStuck);
 
             if (Turns.IsHolder)
             {
@@ -317,7 +321,6 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Jobs.Remove(this);
         Jobs.WaitLog.Forget(Job);
         _metrics?.Stop();
-        Effects.Defer(_ended.SetResult);
     }
 
     /// <summary>Handles a change of the lease. The method runs on any thread, under the lock of the lease's keeper.</summary>
@@ -334,29 +337,6 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             new CrashWaits(lease.Settings, Schedule is not null, _setup.Options.WaitAfterCrashes),
             (count, wait) => JobLog.KeepsCrashing(_logger, count, Job.Name, wait.TotalSeconds)
         );
-
-    private void WarnIfSeedsAreSilent()
-    {
-        var reach = View.Reach;
-
-        if (
-            !_hasWarnedOfSeeds
-            && reach.HasFlag(Reach.SeedsUnanswered | Reach.MayBeCutOff)
-            && !reach.HasFlag(Reach.MayBeUnheard)
-        )
-        {
-            _hasWarnedOfSeeds = true;
-            JobLog.Doubtful(
-                _logger,
-                Job.Name,
-                "No seed has answered within AloneAfter, so it may be running there too. To wait for MaxPartitionTime instead, set Swim:LeasesWaitForSeeds"
-            );
-        }
-        else if (!_hasWarnedOfSeeds)
-        {
-            LoneStartWarning.Of(Member).WarnAtBegin(View, Job.Name);
-        }
-    }
 
     private void Founded(Founding<NodeIdentity> founding)
     {

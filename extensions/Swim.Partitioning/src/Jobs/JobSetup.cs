@@ -4,7 +4,7 @@ namespace Swim.Partitioning;
 
 /// <summary>A job, with all that it needs to run.</summary>
 /// <param name="Identity">Which job it is.</param>
-/// <param name="Work">The code of the application.</param>
+/// <param name="Work">The code of the application, within <see cref="ApplicationCode.RunToEndAsync"/>.</param>
 internal sealed record JobSetup(
     JobIdentity Identity,
     Func<CancellationToken, Task> Work,

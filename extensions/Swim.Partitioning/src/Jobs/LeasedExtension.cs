@@ -5,6 +5,8 @@ namespace Swim.Partitioning;
 /// <summary>An extension that runs code of the application under leases. At its end it waits for that code, and then for the releases.</summary>
 internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(effects)
 {
+    private readonly TaskCompletionSource _ended = new();
+
     protected enum StopStage
     {
         NotStopping,
@@ -18,6 +20,9 @@ internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(e
     }
 
     public sealed override bool HasUnfinishedWork => Stage is StopStage.Stopping or StopStage.Releasing;
+
+    /// <summary>Completes when the work has ended and its leases are closed. Any thread may read it.</summary>
+    public Task Ended => _ended.Task;
 
     protected StopStage Stage { get; private set; }
 
@@ -78,6 +83,7 @@ internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(e
         {
             Stage = StopStage.Ended;
             Close();
+            Effects.Defer(_ended.SetResult);
         }
     }
 }

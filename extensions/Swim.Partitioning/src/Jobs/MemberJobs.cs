@@ -78,12 +78,16 @@ internal sealed class MemberJobs(IMemberContext member)
     }
 
     /// <summary>Answers a request of this member or of another, with null if this member does not have the job.</summary>
-    public void Answer(RunNowRequest request, Action<RunNowReply?> answered)
+    /// <param name="asker">The member that asks. It cannot control a job that differs from its own job of that name.</param>
+    public void Answer(NodeIdentity asker, RunNowRequest request, Action<RunNowReply?> answered)
     {
+        var snapshot = member.Snapshot!;
+        var (own, other) = (snapshot.GetMetadata(snapshot.Identity), snapshot.GetMetadata(asker));
         var runner = Array.Find(Runners, one =>
             !one.Job.IsLeader
             && one.Job.Name == request.Name
             && (request.Kind ?? one.Job.Kind) == one.Job.Kind
+            && one.Job.IsSameAt(own, other) != false
         );
 
         if (runner is null)
@@ -124,7 +128,7 @@ internal sealed class MemberJobs(IMemberContext member)
                 && LeaseJson.Read(message.Payload.Span, JobJson.Default.RunNowRequest) is { } request
             )
             {
-                jobs.Answer(request, Reply);
+                jobs.Answer(message.Sender, request, Reply);
             }
             else
             {

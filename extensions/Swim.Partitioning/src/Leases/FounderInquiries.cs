@@ -12,6 +12,8 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
     private const long Interval = TimeSpan.TicksPerSecond / 2;
 
     private readonly HashSet<NodeIdentity> _checked = [];
+    private readonly HashSet<NodeIdentity> _inquired = [];
+    private AwakeTime _inquireAt;
     private AwakeTime _checkAt;
     private AwakeTime _watchAt;
 
@@ -22,6 +24,29 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
         {
             _watchAt = effects.AwakeNow + Interval;
             MemberWitness.Of(effects.Member).Watch();
+        }
+    }
+
+    /// <summary>R22.17: looks for evidence about the silent members while a lease waits for it, at most once per member and interval.</summary>
+    public void Review(KeptLease lease)
+    {
+        if (!lease.Status.IsStuck || !lease.Settings.WaitsForEvidence)
+        {
+            return;
+        }
+
+        IEnumerable<NodeIdentity> awaited = Electorate.members(lease.State.Electorate);
+
+        if (effects.AwakeNow >= _inquireAt)
+        {
+            _inquireAt = effects.AwakeNow + Interval;
+            _inquired.Clear();
+            awaited = awaited.Concat(effects.View.Silences.Keys);
+        }
+
+        foreach (var process in awaited.Where(_inquired.Add))
+        {
+            ProcessEnds.Of(effects.Member).Inquire(process);
         }
     }
 

@@ -80,6 +80,9 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         return lease;
     }
 
+    /// <inheritdoc cref="LeaseLists.Has"/>
+    public bool? IsAt(NodeIdentity member, LeaseId lease) => _lists.Has(member, lease);
+
     public void Close(KeptLease lease)
     {
         lease.Users--;
@@ -180,7 +183,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
             lease.Candidates,
             lease.Census,
             _reservations.RowsOf(lease, _members),
-            _members.Surroundings,
+            _members.SurroundingsOf(lease.Settings),
             _polls.MayPoll(lease),
             ImplicitRenewals.LatestOf(lease),
             _links.FindRepetitions(lease, own: new(before.Self, _beatAt.Holder, _beatAt.Awake))
@@ -198,6 +201,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         lease.Apply(outcome, _members, isNews, Effects.AwakeNow);
         _reservations.Review(lease, _members);
         _polls.Review(lease);
+        _inquiries.Review(lease);
         ImplicitRenewals.Review(lease, Effects.AwakeNow);
         UpdateContacts(lease, before);
 
@@ -316,6 +320,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         _lists.ReadOffers(View);
         var earlier = _members;
         _members = new LeaseMembers(Member, View, _lists, earlier);
+        isNews |= earlier.View.AdmissionObstacle != View.AdmissionObstacle;
         var concernsAll = isNews || !_members.TryContinue(earlier);
         LeaseChecks.CheckGuarantees(Member, View);
         _links.Update(_members.Snapshot);

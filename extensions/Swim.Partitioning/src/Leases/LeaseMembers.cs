@@ -14,6 +14,7 @@ internal sealed class LeaseMembers
     private readonly ProcessEnds _ends;
     private readonly RivalRows _rivals;
     private readonly WitnessVotes _votes;
+    private readonly Surroundings<NodeIdentity> _withoutLost;
     private readonly Dictionary<string, (NodeIdentity Identity, MemberMetadata Metadata)[]> _byFilter = [];
     private readonly List<NodeIdentity> _withJob = [];
     private NodeIdentity[] _lastCandidates = [];
@@ -43,22 +44,29 @@ internal sealed class LeaseMembers
         // R24.2: a strict holder keeps the vote on its list while its witness fails, because no successor could put it back.
         var openVote = _votes.HasFailed && !_ends.IsStrict ? null : _votes.Open;
         NodeIdentity[] strangers = [.. Snapshot.Members.Select(other => other.Identity).Where(LacksMetadata)];
-        Surroundings = new(
-            self,
-            _ends.IsStrict,
-            hasJoined: !view.IsSeeking,
-            MayBeUnheard,
-            isAlone: Snapshot.Members.Count == 0,
-            isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
-            strangers,
-            hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
-            openVote is { } witnessVote ? new(witnessVote) : null,
-            _votes.Won,
-            _rivals.IsUndecided,
-            view.Seeds.FindUnmet(Snapshot, _ends.IsStrict),
-            FactsOf
-        );
+        var unmet = view.Seeds.FindUnmet(Snapshot, _ends.IsStrict);
+        Surroundings = Create(() => MayBeUnheard(countsLost: true), FactsOf);
+        _withoutLost = Create(() => MayBeUnheard(countsLost: false), FactsWithoutLost);
+
+        Surroundings<NodeIdentity> Create(Func<bool> mayBeUnheard, Func<NodeIdentity, Facts> factsOf) =>
+            new(
+                self,
+                _ends.IsStrict,
+                hasJoined: !view.IsSeeking,
+                mayBeUnheard,
+                isAlone: Snapshot.Members.Count == 0,
+                isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
+                strangers,
+                hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
+                openVote is { } witnessVote ? new(witnessVote) : null,
+                _votes.Won,
+                _rivals.IsUndecided,
+                unmet,
+                factsOf
+            );
     }
+
+    public MemberView View => _view;
 
     public SwimSnapshot<NodeIdentity> Snapshot { get; }
 
@@ -108,6 +116,10 @@ internal sealed class LeaseMembers
         return true;
     }
 
+    /// <summary>R22.17: returns the surroundings of a lease. For a lease that waits for evidence, a lost process counts as removed.</summary>
+    public Surroundings<NodeIdentity> SurroundingsOf(LeaseSettings lease) =>
+        lease.WaitsForEvidence ? _withoutLost : Surroundings;
+
     /// <summary>The active members that have the job and match its filter, the oldest first. Most leases share one array.</summary>
     public NodeIdentity[] CandidatesOf(LeaseSettings lease)
     {
@@ -141,10 +153,8 @@ internal sealed class LeaseMembers
     private (NodeIdentity Identity, MemberMetadata Metadata)[] Choose(MemberFilter filter) =>
         [
             .. from member in new MemberChoice(filter).From(Snapshot)
-            let metadata = Snapshot.GetMetadata(member.Identity)
-            let generation = member.Identity.Generation
-            orderby Math.Max(generation, metadata.Traits?.RankedAs ?? 0), generation
-            select (member.Identity, metadata),
+            orderby Snapshot.RankOf(member.Identity)
+            select (member.Identity, Snapshot.GetMetadata(member.Identity)),
         ];
 
     /// <summary>
@@ -152,8 +162,29 @@ internal sealed class LeaseMembers
     /// test cluster, because a busy machine can outlast the short <c>SettleTime</c> of tests. Of two hosts that begin a lease, the later then always knows of
     /// the earlier.
     /// </summary>
-    private bool MayBeUnheard() =>
-        _view.Reach.HasFlag(Reach.MayBeUnheard) || _member.TestHost?.KnowsAllHosts(Snapshot) == false;
+    private bool MayBeUnheard(bool countsLost) =>
+        _view.Reach.HasFlag(Reach.AwaitsAdmission)
+        || (_view.Reach.HasFlag(Reach.MayBeUnheard) && (countsLost || !AreAllSilentLost))
+        || _member.TestHost?.KnowsAllHosts(Snapshot) == false;
+
+    private bool AreAllSilentLost =>
+        Snapshot.Members.Count == 0 && _view.Silences.Count > 0 && _view.Silences.Keys.All(IsAccountedFor);
+
+    /// <summary>R22.17: whether the seeds list a silent member, which may have succeeded the lost voters without this member learning of it.</summary>
+    private bool HasSilentSeed =>
+        Array.Exists(_view.Seeds.Present, seed =>
+            Snapshot.TryGetMember(seed, out var record)
+            && !record.IsActive
+            && !IsAccountedFor(record.Identity)
+        );
+
+    private bool IsAccountedFor(NodeIdentity process) =>
+        (FactsOf(process) & (Facts.Lost | Facts.Removed | Facts.Ended | Facts.Left)) != 0;
+
+    private Facts FactsWithoutLost(NodeIdentity process) =>
+        FactsOf(process) is var facts && facts.HasFlag(Facts.Lost) && !HasSilentSeed
+            ? facts | Facts.Removed
+            : facts;
 
     private bool HasOtherFactsThan(Dictionary<NodeIdentity, Facts> facts) =>
         facts.Any(known => Read(known.Key) != known.Value);
@@ -184,6 +215,7 @@ internal sealed class LeaseMembers
             | If(state.Standing == Standing.Left, Facts.Left)
             | If(state.Standing == Standing.Replaced, Facts.Superseded)
             | If(_ends.IsRemoved(process), Facts.Removed)
+            | If(_ends.IsLost(process, _view), Facts.Lost)
             | If(LacksMetadata(process), Facts.LacksMetadata)
             | If(_ends.HasEnded(process, state) || Census.HasEndedAtStart(process), Facts.Ended)
             | If(state.IsHeard || _ends.IsRunning(process), Facts.Heard)

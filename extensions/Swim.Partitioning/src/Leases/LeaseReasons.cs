@@ -7,7 +7,7 @@ namespace Swim.Partitioning;
 /// <summary>Says why this member does not hold a lease, for the log and for hints.</summary>
 internal static class LeaseReasons
 {
-    public static readonly LeaseStatus NotJoined = new(null, "this member has not joined yet");
+    public static readonly LeaseStatus NotJoined = new(null, "this member has not joined the cluster yet");
 
     /// <summary>The status while the first polls are unanswered, as in each healthy start. If no answer comes, another reason replaces this status.</summary>
     public static readonly LeaseStatus Asking = new(
@@ -18,15 +18,8 @@ internal static class LeaseReasons
     public static LeaseStatus Of(Verdict verdict, LeaseSettings settings, LeaseMembers members) =>
         verdict switch
         {
-            Verdict.VotersSilent { silent: var silent } when members.Surroundings.IsStrict => new(
-                null,
-                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach. With StrictGuarantees it waits for a quorum{RemovalAdvice(silent, members.Snapshot)}",
-                IsStuck: true
-            ),
-            { IsSeedsSilent: true } when members.Surroundings.IsStrict => new(
-                null,
-                "it may be running at the seeds or other members, which do not answer. With StrictGuarantees, this member waits until it has met a majority of its seeds and itself. Start more instances, or take those that have ended out of Seeds",
-                IsStuck: true
+            { IsSeedsSilent: true } when members.View.Reach.HasFlag(Reach.AwaitsAdmission) => NotAdmitted(
+                members.View
             ),
             Verdict.Holds holds => new(holds.number, "this member holds its lease"),
             Verdict.Lost lost => new(null, TextOf(lost.loss)),
@@ -40,7 +33,7 @@ internal static class LeaseReasons
             ),
             Verdict.VotersSilent { silent: var silent } => new(
                 null,
-                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach. {Outlook(settings)}",
+                $"it may be running at {NamesOf([.. silent], members.Snapshot)}, which this member cannot reach. {Outlook(settings, members, silent)}",
                 IsStuck: true
             ),
             Verdict.VotersCutOff { running: var running } => CutOffFrom([.. running], members.Snapshot),
@@ -55,12 +48,12 @@ internal static class LeaseReasons
             ),
             { IsSeedsSilent: true } => new(
                 null,
-                $"it may be running at the seeds or other members, which do not answer. {Outlook(settings)}",
+                $"it may be running at other members, which do not answer. {Outlook(settings, members, members.View.Silences.Keys)}",
                 IsStuck: true
             ),
             { IsVotersUnknown: true } => new(
                 null,
-                $"most voters have ended while this member heard no holder, so it may be running at their successors. {Outlook(settings)}",
+                $"most voters have ended while this member heard no holder, so it may be running at their successors. {SuccessorOutlook(settings)}",
                 IsStuck: true
             ),
             { IsHeldElsewhere: true } => new(null, "another member holds its lease"),
@@ -73,6 +66,12 @@ internal static class LeaseReasons
             { IsPassing: true } => new(null, "its lease is passing to another member"),
             _ => NotJoined,
         };
+
+    /// <summary>R17.12: the status of work at a member that is not admitted. It is stuck only once the wait is no longer that of a normal start.</summary>
+    public static LeaseStatus NotAdmitted(MemberView view) =>
+        view.AdmissionObstacle is { } obstacle
+            ? new(null, $"it may be running at the seeds. {obstacle.TrimEnd('.')}", IsStuck: true)
+            : NotJoined;
 
     private static LeaseStatus CutOffFrom(NodeIdentity[] running, SwimSnapshot<NodeIdentity> snapshot) =>
         new(
@@ -105,7 +104,7 @@ internal static class LeaseReasons
         SwimSnapshot<NodeIdentity> snapshot
     ) =>
         silent.Where(one => snapshot.StandingOf(one) != Standing.Active).ToList() is [_, ..] inactive
-            ? $". If those processes have ended, and no other instance runs where this member cannot reach it, run: {ProcessEnds.RemovalCommands(inactive)}"
+            ? $". If those processes have ended, and no other instance runs where this member cannot reach it, run: {ProcessEnds.RemovalCommands(inactive.Take(Electorate.MaxVoters))}"
             : "";
 
     /// <summary>
@@ -119,11 +118,27 @@ internal static class LeaseReasons
             ? ". If another cluster shares the table of the witness instead, give each cluster its own ClusterName"
             : "";
 
-    private static string Outlook(LeaseSettings settings) =>
+    private static string Outlook(
+        LeaseSettings settings,
+        LeaseMembers members,
+        IEnumerable<NodeIdentity> silent
+    ) =>
+        settings switch
+        {
+            _ when members.Surroundings.IsStrict =>
+                $"With StrictGuarantees it waits for a quorum{RemovalAdvice(silent, members.Snapshot)}",
+            { Times.MaxPartitionTime.Value: var ticks } =>
+                $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime), or later if further members fall silent",
+            { WaitsForEvidence: true } =>
+                $"It waits for an operator, unless they answer, or the seeds, their machines or a witness show for two minutes that they have ended{RemovalAdvice(silent, members.Snapshot)}",
+            _ =>
+                $"It waits until they answer, or an operator removes them{RemovalAdvice(silent, members.Snapshot)}",
+        };
+
+    private static string SuccessorOutlook(LeaseSettings settings) =>
         settings.Times.MaxPartitionTime is { Value: var ticks }
-            ? $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime), or later if further members fall silent"
-                + (settings.IsOfJob ? ". A job with RunOnEachSide would not wait for a majority" : "")
-            : "It waits until they answer, or an operator removes them (swim remove)";
+            ? $"It continues after {Math.Max(120, SecondsOf(ticks))} s"
+            : "It continues after two minutes, once it has met the new instances that its seeds list";
 
     private static double SecondsOf(long ticks) => TimeSpan.FromTicks(ticks).TotalSeconds;
 }

@@ -12,6 +12,9 @@ internal readonly record struct LeaseId(ulong Family, ulong Kind)
     /// <summary>The name of the lease in the offer of a member (R22.12).</summary>
     public string Name => $"{Prefix}{Family:x16}/{Kind:x16}";
 
+    /// <summary>The capability of a member that has the job of this lease, and runs the job without it.</summary>
+    public string TurnName => $"swim:turn/{Family:x16}/{Kind:x16}";
+
     /// <summary>Returns null for a name that is not that of a lease.</summary>
     public static LeaseId? Parse(string name) =>
         name.StartsWith(Prefix, StringComparison.Ordinal)
@@ -40,6 +43,9 @@ internal sealed record LeaseSettings(LeaseId Id, MemberFilter Filter, string? Ta
     /// </summary>
     public WitnessReservations Reservation =>
         WitnessReservations.Of(IsOfJob ? Id.Family ^ Id.Kind : Id.Family);
+
+    /// <summary>R22.17: whether a lost process counts as removed. That is so unless the lease has a <c>MaxPartitionTime</c>.</summary>
+    public bool WaitsForEvidence { get; init; }
 
     public string FilterKey { get; } = FilterText.Of(Filter);
 

@@ -10,6 +10,21 @@ internal sealed class MemberLeases(IMemberContext member)
 
     public static MemberLeases Of(IMemberContext member) => member.GetOrAdd(own => new MemberLeases(own));
 
+    /// <summary>Whether another member has a lease; null while that is unknown. A member that has opened no lease learns of none.</summary>
+    public bool? IsAt(NodeIdentity other, LeaseId lease)
+    {
+        lock (_lock)
+        {
+            if (_keeper is null)
+            {
+                return false;
+            }
+
+            using var scope = _keeper.Enter();
+            return scope.Extension.IsAt(other, lease);
+        }
+    }
+
     /// <summary>Opens a lease. All leases of a member use the clock that was passed for the first lease.</summary>
     /// <exception cref="SwimMessageException">The member's offer has no room for its leases.</exception>
     public Lease Open(LeaseSettings settings, TimeProvider clock)

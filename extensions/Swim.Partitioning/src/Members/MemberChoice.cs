@@ -12,6 +12,9 @@ internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = nul
     /// <summary>Whether another member is chosen only while it says that it has an ownership.</summary>
     public bool NeedsOwnership { get; init; }
 
+    /// <summary>Whether a member is left out if it is known to be another program than this member.</summary>
+    public bool NeedsSameProgram { get; init; }
+
     // Tags come shortly after the member itself. Without this rule it would first own keys by the weight 1, and then others.
     private bool IsByTags =>
         Filter.Names.Count > 0 || Filter.Tags.Count > 0 || WeightTag is not null || ZoneTag is not null;
@@ -19,10 +22,12 @@ internal sealed record MemberChoice(MemberFilter Filter, string? WeightTag = nul
     /// <summary>The chosen members, this one included, in their order.</summary>
     public ChosenMember[] From(SwimSnapshot<NodeIdentity> snapshot)
     {
+        var own = snapshot.GetMetadata(snapshot.Identity);
         var identities = snapshot
             .Members.Select(member => member.Identity)
+            .Where(member => !NeedsOwnership || snapshot.GetMetadata(member).Traits is { HasOwnership: true })
             .Where(member =>
-                !NeedsOwnership || snapshot.GetMetadata(member).Traits is { HasOwnership: true }
+                !NeedsSameProgram || !Origin.AreDifferentPrograms(own, snapshot.GetMetadata(member))
             );
 
         // One that left, or was declared Down, is no member to the others.

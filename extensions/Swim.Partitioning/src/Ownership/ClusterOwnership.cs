@@ -46,7 +46,10 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
         _cluster = cluster;
         _member = cluster.GetContext();
-        _choice = new MemberChoice(own.Filter, own.WeightTag, own.ZoneTag);
+        _choice = new MemberChoice(own.Filter, own.WeightTag, own.ZoneTag)
+        {
+            NeedsSameProgram = own.Filter.Matches(MemberMetadata.None),
+        };
         _placeBy = own.PlaceBy;
         _maker = new MapMaker(own);
     }
@@ -130,7 +133,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
     /// <summary>A member learns of the others before their tags, and in between it would choose only itself and own every key.</summary>
     private bool KnowsOwners() =>
-        !_cluster.IsJoining
+        _member.View.Admission > Admission.Waiting
         && (
             !_cluster.Snapshot.LacksAnyMetadata()
             || _cluster.WaitForTagsAsync(CancellationToken.None).IsCompletedSuccessfully
@@ -148,6 +151,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
             await _cluster.WaitForStartAsync(stop).ConfigureAwait(false);
 
             // Alone, it would own every key beside the members that it has not reached yet.
+            await _cluster.WaitForAdmissionAsync(stop).ConfigureAwait(false);
             await _cluster.WaitForTagsAsync(stop).ConfigureAwait(false);
 
             await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))

@@ -13,8 +13,8 @@ internal sealed class MapMaker(OwnershipOptions options)
     /// <summary>The map after this one; null if the same members own keys.</summary>
     /// <param name="current">The last map that this maker made, or the empty one.</param>
     /// <param name="members">The members, in their order.</param>
-    /// <param name="self">This member.</param>
-    public OwnershipMap? Next(OwnershipMap current, ChosenMember[] members, NodeIdentity self)
+    /// <param name="self">This member; null if the map has no local member.</param>
+    public OwnershipMap? Next(OwnershipMap current, ChosenMember[] members, NodeIdentity? self)
     {
         if (current.Epoch > 0 && members.AsSpan().SequenceEqual(_members))
         {
@@ -29,7 +29,7 @@ internal sealed class MapMaker(OwnershipOptions options)
         return new OwnershipMap(
             current.Epoch + 1,
             Fingerprint(members),
-            Array.ConvertAll(members, member => member.Identity),
+            members,
             Array.FindIndex(members, member => member.Identity == self),
             Place(placed, current.Placement)
         );

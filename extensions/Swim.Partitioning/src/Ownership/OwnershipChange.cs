@@ -14,8 +14,13 @@ public sealed class OwnershipChange
     // For each member before, its place after.
     private readonly int[] _places;
 
-    internal OwnershipChange(OwnershipMap before, OwnershipMap after)
+    /// <summary>Compares two maps, such as the current map and one from <see cref="OwnershipMap.Create"/>.</summary>
+    /// <param name="before">The map before the change.</param>
+    /// <param name="after">The map after the change.</param>
+    public OwnershipChange(OwnershipMap before, OwnershipMap after)
     {
+        ArgumentNullException.ThrowIfNull(before);
+        ArgumentNullException.ThrowIfNull(after);
         Before = before;
         After = after;
         Joined = [.. after.Members.Except(before.Members)];
@@ -28,8 +33,8 @@ public sealed class OwnershipChange
     }
 
     /// <summary>
-    /// The ownership map before the change. It is the <see cref="After"/> of the previous change that this
-    /// reader received, even if a slow reader skipped epochs.
+    /// The ownership map before the change. In <see cref="IOwnership.WatchAsync"/>, it is the
+    /// <see cref="After"/> of the previous change that this reader received, even if a slow reader skipped epochs.
     /// </summary>
     public OwnershipMap Before { get; }
 
@@ -50,7 +55,25 @@ public sealed class OwnershipChange
         return PlaceBefore(slot) != PlaceAfter(slot);
     }
 
-    /// <summary>The ranges of key hashes whose owner changed, in ascending order.</summary>
+    /// <summary>
+    /// Returns whether the change moved any replica of a key, which means that
+    /// <see cref="OwnershipMap.OwnersOf"/> returns different members. Their order does not matter.
+    /// </summary>
+    /// <remarks>
+    /// A member that restarts at its endpoint moves no replica. If a restart loses your data, also check
+    /// whether one of the key's owners is in <see cref="Joined"/>.
+    /// </remarks>
+    /// <param name="key">The key: a string, bytes, a number or a GUID.</param>
+    /// <param name="count">The number of replicas, including that of the first owner; at least 1.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The count is less than 1.</exception>
+    public bool HasMoved(KeyHash key, int count)
+    {
+        var before = Before.OwnersOf(key, count);
+        var after = After.OwnersOf(key, count);
+        return before.Count != after.Count || !before.All(owner => after.Any(owner.HasSameAddress));
+    }
+
+    /// <summary>The ranges of key hashes whose first owner changed, in ascending order.</summary>
     /// <remarks>
     /// With <see cref="OwnershipStrategy.BoundedRing"/> there are a few long ranges, and with
     /// <see cref="OwnershipStrategy.Rendezvous"/> thousands of short ones.

@@ -6,18 +6,20 @@ namespace Swim.Partitioning;
 /// </summary>
 public sealed class OwnershipMap
 {
+    private readonly ChosenMember[] _chosen;
     private readonly NodeIdentity[] _members;
     private readonly int _self;
 
     internal OwnershipMap(
         long epoch,
         ulong fingerprint,
-        NodeIdentity[] members,
+        ChosenMember[] members,
         int self,
         Placement placement
     )
     {
-        _members = members;
+        _chosen = members;
+        _members = Array.ConvertAll(members, member => member.Identity);
         _self = self;
         Epoch = epoch;
         Fingerprint = fingerprint;
@@ -29,7 +31,7 @@ public sealed class OwnershipMap
 
     /// <summary>
     /// The local version of the map, which starts at 1 and increases with each change of the owners. It is 0
-    /// while the member is joining.
+    /// while the member is joining, and 1 for a map that <see cref="Create"/> returns.
     /// </summary>
     /// <remarks>
     /// Other members count differently, so use <see cref="Fingerprint"/> to compare maps across members.
@@ -48,7 +50,50 @@ public sealed class OwnershipMap
     /// <summary>The members that own keys, sorted by endpoint.</summary>
     public IReadOnlyList<NodeIdentity> Members => _members;
 
+    /// <summary>
+    /// The name, weight and zone of each member, in the order of <see cref="Members"/>. Pass an edited copy
+    /// to <see cref="Create"/> to see who would own the keys after a change.
+    /// </summary>
+    public IReadOnlyList<OwnershipMember> MemberDetails =>
+        field ??= [
+            .. _chosen.Select(member => new OwnershipMember(member.Identity)
+            {
+                Name = member.Name,
+                Weight = member.Weight,
+                Zone = member.Zone,
+            }),
+        ];
+
     internal Placement Placement { get; }
+
+    /// <summary>
+    /// Creates a map from members of your choice, for example to keep the keys of an absent member in
+    /// place, to plan a move, or in a test.
+    /// </summary>
+    /// <remarks>
+    /// The map has the same owners and the same <see cref="Fingerprint"/> as that of a cluster with these
+    /// members and options. It takes 4 MiB of memory and tens of milliseconds or more to create, so keep it.
+    /// </remarks>
+    /// <param name="members">The members, in any order. Each needs its own endpoint, and its own name if it has one.</param>
+    /// <param name="options">
+    /// The options of the ownership; null for the defaults. <see cref="OwnershipOptions.Filter"/> and the
+    /// names of tags have no effect, because <paramref name="members"/> already has the weights and zones.
+    /// </param>
+    /// <param name="localMember">The member for which <see cref="IsMine"/> answers; null for none.</param>
+    /// <exception cref="ArgumentException">
+    /// An option or a member's property is out of bounds, two members have the same endpoint or name, or
+    /// there are more than 65,535 members.
+    /// </exception>
+    public static OwnershipMap Create(
+        IEnumerable<OwnershipMember> members,
+        OwnershipOptions? options = null,
+        NodeIdentity? localMember = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(members);
+        var own = (options ?? new OwnershipOptions()).Checked();
+        return new MapMaker(own).Next(Empty, GivenMembers.Choose(members, own.PlaceBy), localMember)!;
+    }
 
     /// <summary>Returns the member that owns a key, or null if there is none.</summary>
     /// <param name="key">The key: a string, bytes, a number or a GUID.</param>

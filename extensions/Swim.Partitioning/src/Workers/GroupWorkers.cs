@@ -181,7 +181,6 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         var run = new Run(occasion, Now);
         worker.Run = run;
         _runs = _runs.Add(run);
-        LoneStartWarning.Of(world.Effects.Member).WarnAtBegin(world.Effects.View, world.Setup.Name);
         WorkerLog.Begins(world.Logger, world.Setup.Name, KeyList.TextOf(worker.Key), worker.Number);
         world.Effects.Member.TestHost?.HoldClock(run);
         world.Effects.BeginWork(() => RunAsync(run), fault => Ended(worker, run, fault));

@@ -11,7 +11,7 @@ public sealed class SwimKeyedWorkerOptions
     /// The name that identifies these workers across the cluster and in logs, of 1 to 76 printable characters
     /// without blanks at the ends. With null, the default, the name of the worker's class is used.
     /// </summary>
-    /// <remarks>Members that use the same name share the keys, even if they belong to different services.</remarks>
+    /// <remarks>Instances of one application share the keys of one name. Different applications share them only if they have the same class.</remarks>
     public string? Name { get; set; }
 
     /// <summary>The wait between two readings of the keys: from 100 milliseconds to one day. The default is 10 seconds.</summary>
@@ -73,14 +73,14 @@ public sealed class SwimKeyedWorkerOptions
     public TimeSpan LeaseTime { get; set; } = TimeSpan.FromSeconds(16);
 
     /// <summary>
-    /// How long members that cannot reach a majority wait before they run all workers anyway, because the others may
-    /// be gone permanently. The default is 2 minutes.
+    /// How long members that cannot reach a majority wait before they run all workers anyway. With the default,
+    /// <see cref="TimeSpan.MaxValue"/>, they wait for evidence that the others have ended.
     /// </summary>
     /// <remarks>
-    /// The value is from zero to one day, or <see cref="Timeout.InfiniteTimeSpan"/>. In a network partition that lasts
-    /// longer, each key has a worker on each side.
+    /// With a time from zero to one day, each key has a worker on each side of a network partition that lasts longer.
+    /// With <see cref="Timeout.InfiniteTimeSpan"/>, the members wait until an operator removes the silent members.
     /// </remarks>
-    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.FromMinutes(2);
+    public TimeSpan MaxPartitionTime { get; set; } = TimeSpan.MaxValue;
 
     private ClusterJobOptions OfJob =>
         new()
@@ -94,11 +94,12 @@ public sealed class SwimKeyedWorkerOptions
     /// <inheritdoc cref="ClusterJobOptions.LeaseObserver"/>
     internal Core.Leases.LeaseObserver<NodeIdentity>? LeaseObserver { get; set; }
 
+    /// <summary>The hash that the leases of all workers of this name are derived from.</summary>
+    internal ulong Family => NameHash.Of($"swim:workers/{Name}");
+
     /// <summary>R22.14: returns the lease settings of one group of keys. The number after the last group stands for the <see cref="ReaderLease"/>.</summary>
-    internal LeaseSettings LeaseSettingsOf(int group) =>
-        OfJob.LeaseSettingsOf(
-            new JobIdentity(Name!, JobIdentity.HashOf($"swim:workers/{Name}"), $"{group:x16}")
-        ) with
+    internal LeaseSettings LeaseSettingsOf(int group, ulong lease = 0) =>
+        OfJob.LeaseSettingsOf(new JobIdentity(Name!, $"{Family ^ lease:x16}", $"{group:x16}")) with
         {
             IsOfJob = false,
             Observer = LeaseObserver,

@@ -87,13 +87,6 @@ internal static partial class WorkerLog
     public static partial void NotDisposed(ILogger logger, Exception exception, string worker);
 
     [LoggerMessage(
-        53,
-        LogLevel.Warning,
-        "All keys of the workers {Worker} share one object and its fields, because {Class} is registered as a singleton. Remove that registration, or use AddScoped"
-    )]
-    public static partial void IsSingleton(ILogger logger, string worker, string @class);
-
-    [LoggerMessage(
         54,
         LogLevel.Warning,
         "The worker {Worker} for {Key} has failed {Failures} times in a row at this member, so another member takes it over. Further workers may follow"

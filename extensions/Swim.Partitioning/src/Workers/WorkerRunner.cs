@@ -31,7 +31,7 @@ internal sealed class WorkerRunner : LeasedExtension
         _reader = new KeyReader(effects, setup, logger, AssignKeys);
         _hints = new WorkerHints(Member, setup);
         _shareLog = new ShareLog(_world);
-        _report = WorkerReport.Of(setup.Name, _reader, [], trouble: null);
+        _report = WorkerReport.Of(setup.PageName, _reader, [], trouble: null);
     }
 
     /// <summary>The latest report for the dashboard. Any thread may read the report and the keys.</summary>
@@ -57,6 +57,14 @@ internal sealed class WorkerRunner : LeasedExtension
         member.TestHost?.NeedTime();
         return member.Attach(effects => new WorkerRunner(effects, setup), clock: setup.Clock);
     }
+
+    /// <summary>Runs the workers of a class until their member stops, under the leases that the class needs.</summary>
+    public static void AttachClass(IMemberContext member, WorkerSetup setup, Type type) =>
+        LeaseChoice.Run(
+            member,
+            new ClassWork(type, new LeaseId(setup.Options.Family, 0), setup.Options.Filter, setup.Logger),
+            lease => Attach(member, setup with { Lease = lease })
+        );
 
     /// <summary>The member that holds the lease of a key; null if none is known. Any thread may call it.</summary>
     public NodeIdentity? HolderOf(string key) =>
@@ -108,7 +116,7 @@ internal sealed class WorkerRunner : LeasedExtension
         }
 
         var trouble = isWorking ? _hints.Update(View, obstacle, _reader, _groups) : null;
-        _report = WorkerReport.Of(_world.Setup.Name, _reader, _groups, trouble);
+        _report = WorkerReport.Of(_world.Setup.PageName, _reader, _groups, trouble);
         _world.Metrics.Running = _report.Running;
 
         if (isWorking)
@@ -143,6 +151,7 @@ internal sealed class WorkerRunner : LeasedExtension
     {
         Leases.ToList().ForEach(lease => lease.Close());
         _world.Metrics.Stop();
+        WorkersPage.Of(Member).Remove(this);
     }
 
     private void Open()
@@ -170,7 +179,9 @@ internal sealed class WorkerRunner : LeasedExtension
     }
 
     private Lease OpenLease(int number) =>
-        MemberLeases.Of(Member).Open(_world.Setup.Options.LeaseSettingsOf(number), _world.Setup.Clock);
+        MemberLeases
+            .Of(Member)
+            .Open(_world.Setup.Options.LeaseSettingsOf(number, _world.Setup.Lease), _world.Setup.Clock);
 
     private KeyGroup Open(int group)
     {

@@ -16,6 +16,12 @@ internal sealed record WorkerSetup(
 {
     public string Name => Options.Name!;
 
+    /// <summary>R22.18: which leases of that name the workers use; 0 for the default ones.</summary>
+    public ulong Lease { get; init; }
+
+    /// <summary>The name on the dashboard, which tells these workers from those of another application.</summary>
+    public string PageName => Lease == 0 ? Name : $"{Name}~{Lease:x16}";
+
     /// <summary>The threads on which the application's code begins; null in the virtual cluster, which has only one.</summary>
     public WorkThreads? Threads { get; init; } = WorkThreads.Shared;
 }

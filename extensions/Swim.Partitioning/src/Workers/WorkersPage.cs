@@ -69,6 +69,9 @@ internal sealed class WorkersPage : IDashboardPage
         member.Cluster?.GetPages().GetOrAdd(PageName, () => page);
     }
 
+    public void Remove(WorkerRunner runner) =>
+        ImmutableInterlocked.Update(ref _runners, all => all.Remove(runner));
+
     public JsonNode? Report() =>
         JsonSerializer.SerializeToNode(
             [.. _runners.Select(runner => runner.Report)],

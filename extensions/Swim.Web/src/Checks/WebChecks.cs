@@ -9,7 +9,38 @@ namespace Swim.Web.Checks;
 /// <summary>Reports the setup calls that a web application needs and has not made. Swim.Host finds this class by its name.</summary>
 internal sealed class WebChecks : IApplicationChecks
 {
-    /// <summary>Runs the checks once the application has started, because only then does the member know its seeds and the acknowledged checks.</summary>
+    public IEnumerable<string> FindProblems(
+        IServiceProvider services,
+        IEnumerable<ServiceDescriptor> registrations,
+        SwimNodeOptions options
+    )
+    {
+        var application = new WebFeatures(services, registrations);
+        string?[] found =
+        [
+            Find(ProductionCheck.NoPresence, FindMissingPresence),
+            Find(ProductionCheck.NoRateLimits, FindMissingRateLimits),
+        ];
+        return found.OfType<string>();
+
+        string? Find(ProductionCheck check, Func<WebFeatures, string?> find)
+        {
+            try
+            {
+                return !options.Acknowledges(check) && find(application) is { } text
+                    ? $"{check.Id}: {text} If this is deliberate, add {check.Id} to the setting AcknowledgedChecks."
+                    : null;
+            }
+            catch (Exception exception)
+                when (exception is IOException or UnauthorizedAccessException or BadImageFormatException)
+            {
+                // An assembly that cannot be read proves no mistake.
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Runs the checks that only advise once the application has started, because only then does the member know its seeds.</summary>
     public void Attach(
         IServiceProvider services,
         IEnumerable<ServiceDescriptor> registrations,
@@ -21,9 +52,6 @@ internal sealed class WebChecks : IApplicationChecks
 
     private static void RunAll(WebFeatures application, IMemberContext member)
     {
-        Run(member, ProductionCheck.NoPresence, () => FindMissingPresence(application));
-        Run(member, ProductionCheck.NoRateLimits, () => FindMissingRateLimits(application));
-
         // A member without seeds is meant to be alone, or another check reports that it has none.
         var hasSeeds = member.Options is { Seeds.Count: > 0 } or { SeedProviders.Count: > 0 };
 
@@ -35,7 +63,7 @@ internal sealed class WebChecks : IApplicationChecks
     }
 
     /// <summary>
-    /// Returns a warning if the application uses the feature without having added it; otherwise null. An application whose code contains the Add
+    /// Returns a problem if the application uses the feature without having added it; otherwise null. An application whose code contains the Add
     /// call, but has not run that call, has turned the feature off on purpose.
     /// </summary>
     private static string? FindMissingPresence(WebFeatures application) =>

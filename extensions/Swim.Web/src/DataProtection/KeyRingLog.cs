@@ -61,13 +61,6 @@ internal static partial class KeyRingLog
     public static partial void DefaultKeysLeft(ILogger logger, int count, string place);
 
     [LoggerMessage(
-        111,
-        LogLevel.Warning,
-        "PersistKeysToSwim has replaced the application's own IDataProtectionProvider. To wrap that service, call PersistKeysToSwim first"
-    )]
-    public static partial void ProviderDropped(ILogger logger);
-
-    [LoggerMessage(
         112,
         LogLevel.Warning,
         "This process has no user profile that it can write to, so it keeps the Data Protection keys only in memory, and they are lost when the last instance stops. Give PersistKeysToSwim a directory"

@@ -27,6 +27,13 @@ internal static class KeyRingRegistration
             );
         }
 
+        if (HasOwnProtectionProvider(services))
+        {
+            throw new InvalidOperationException(
+                "PersistKeysToSwim would replace the application's own IDataProtectionProvider. To wrap that service, call PersistKeysToSwim first."
+            );
+        }
+
         // The member must be registered first, so that it is started before the key ring waits for it.
         _ = cluster.Length == 0 ? services.AddSwim() : services.AddSwim(cluster);
         services.AddLogging();
@@ -36,8 +43,7 @@ internal static class KeyRingRegistration
             Parts(provider).Checks.FindOtherDeployment
         );
         services.AddSingleton(CreateRing);
-        var dropsProvider = HasOwnProtectionProvider(services);
-        services.AddSingleton<IHostedService>(provider => CreateService(provider, dropsProvider));
+        services.AddSingleton<IHostedService>(CreateService);
         services.AddSingleton<IStartupFilter>(provider => new StartupGate(Parts(provider).Waits));
 
         // The first step keeps ASP.NET Core from choosing a repository, and the second finds one that the application has set.
@@ -100,15 +106,8 @@ internal static class KeyRingRegistration
             is { } known
         && known.ImplementationFactory?.Target?.GetType().Assembly != typeof(XmlKeyManager).Assembly;
 
-    private static KeyRingService CreateService(IServiceProvider services, bool dropsProvider)
+    private static KeyRingService CreateService(IServiceProvider services)
     {
-        if (dropsProvider)
-        {
-            KeyRingLog.ProviderDropped(
-                services.GetRequiredService<ILoggerFactory>().CreateLogger(KeyRingService.LogCategory)
-            );
-        }
-
         // Reading the options runs KeyRingParts.ReplaceRepository, which must happen before the member starts.
         _ = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
         return new KeyRingService(Parts(services), services.GetService<IHostApplicationLifetime>());

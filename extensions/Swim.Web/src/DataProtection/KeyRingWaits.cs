@@ -40,7 +40,8 @@ internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension exte
             return;
         }
 
-        var ended = Task.WhenAny(lookup, Task.Delay(MaxWait, member.StopClock));
+        using var limit = new CancellationTokenSource(MaxWait, member.StopClock);
+        var ended = lookup.WaitAsync(limit.Token);
 
         while (!replica.Knows(id) && !ended.IsCompleted)
         {

@@ -169,6 +169,12 @@ internal sealed class PresenceExtension : Extension
                 Peers.Receive(message.Sender, frame);
                 break;
             case SlotRequest request:
+                // R28.3: a new instance asks the others for their leavers next, so they must know what the pages show.
+                if (!View.IsSeeking)
+                {
+                    PublishBatches(evenIfEmpty: false);
+                }
+
                 foreach (var page in Own.PagesFrom(request.From))
                 {
                     Effects.Send(message.Sender, PresenceCodec.Write(page));

@@ -25,6 +25,7 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
     private int _leaverPages;
     private int? _unanswered;
     private bool _getsAllBatches;
+    private bool _hasAskedAfterCopies;
 
     /// <summary>Whether the start is over, so that the application gets answers. Any thread may read it.</summary>
     public bool IsReady => _wait.IsOver;
@@ -55,10 +56,13 @@ internal sealed class PresenceStart(IExtensionEffects effects, PresenceTable tab
 
         var stalled = TimeSpan.FromTicks(now - _progress!.Value.At);
         var hasCopies = _getsAllBatches && peers.Incomplete == 0;
+        var asksEarly = _unanswered is null && stalled >= MaxStallOfCopies && !effects.View.IsSeeking;
 
-        if (_unanswered is null && (hasCopies || (stalled >= MaxStallOfCopies && !effects.View.IsSeeking)))
+        // A user who leaves between an early answer and a late copy is in neither, so complete copies are always followed by a request.
+        if (hasCopies ? !_hasAskedAfterCopies : asksEarly)
         {
-            _unanswered = peers.Identities.Count;
+            _hasAskedAfterCopies = hasCopies;
+            _unanswered = (_unanswered ?? 0) + peers.Identities.Count;
 
             foreach (var peer in peers.Identities)
             {

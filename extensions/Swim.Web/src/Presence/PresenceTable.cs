@@ -194,14 +194,25 @@ internal sealed class PresenceTable(
             );
     }
 
-    /// <summary>R28.6: adds another instance's leaver for the rest of the leave delay, unless the user is already in that group.</summary>
+    /// <summary>R28.6: keeps another instance's leaver for the rest of the leave delay, unless the user stays in that group for longer anyway.</summary>
     public void Inherit(LeaverContent leaver)
     {
         // A stopping instance may send leavers whose delay is over, because such an instance no longer expires leavers.
-        if (leaver.Remaining > TimeSpan.Zero && Find(leaver.Group, leaver.User) is null)
+        if (leaver.Remaining <= TimeSpan.Zero)
         {
-            var remaining = leaver.Remaining < options.LeaveDelay ? leaver.Remaining : options.LeaveDelay;
+            return;
+        }
+
+        var remaining = leaver.Remaining < options.LeaveDelay ? leaver.Remaining : options.LeaveDelay;
+
+        if (Find(leaver.Group, leaver.User) is not { } attendee)
+        {
             AddLeaver(Create(leaver.Group, leaver.User, leaver.Data), remaining);
+        }
+        else if (attendee.First is null && attendee.Place.EndsAt < clock() + remaining.Ticks)
+        {
+            _leavers.Remove(attendee);
+            AddLeaver(attendee, remaining);
         }
     }
 

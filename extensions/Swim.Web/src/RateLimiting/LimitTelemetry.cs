@@ -15,7 +15,6 @@ internal sealed partial class LimitTelemetry
     private readonly Instruments _instruments;
     private readonly Dictionary<ulong, Tally> _tallies = [];
     private readonly LogThrottle _eachMinute;
-    private readonly LogThrottle _once = LogThrottle.Once();
 
     public LimitTelemetry(IExtensionEffects effects, ILogger logger)
     {
@@ -47,18 +46,6 @@ internal sealed partial class LimitTelemetry
         if (owner?.Link is not null && _eachMinute.Allows(SilentOwner))
         {
             OwnerIsSilent(_logger, owner.Identity);
-        }
-    }
-
-    /// <summary>
-    /// Warns once that an <c>AttemptAcquire</c> failed without waiting although the owner then granted its permits, and that no request followed to
-    /// use them.
-    /// </summary>
-    public void AttemptFailedEarly(LocalLimit limit)
-    {
-        if (_once.Allows(limit.Name))
-        {
-            AttemptCouldNotWait(_logger, limit.Name);
         }
     }
 
@@ -100,7 +87,7 @@ internal sealed partial class LimitTelemetry
     [LoggerMessage(
         401,
         LogLevel.Warning,
-        "{Instance} has not answered a request for permits in time. Until it does, this instance allows its local quota of the rate limits that are counted there, so a key can exceed its limit. Unless that instance has crashed, raise OwnerTimeout to a second, because one lost packet outlasts the default"
+        "{Instance} has not answered a request for permits in time. Until it does, this instance allows its local quota of the rate limits that are counted there, so a key can exceed its limit. Unless that instance has crashed, check its load and the network"
     )]
     private static partial void OwnerIsSilent(ILogger logger, NodeIdentity instance);
 
@@ -110,13 +97,6 @@ internal sealed partial class LimitTelemetry
         "The rate limit {Name} has more than MaxKeys ({MaxKeys}) keys at this instance, so those that are furthest from their limit are forgotten. If this is no flood, raise MaxKeys in AddClusterRateLimits"
     )]
     private static partial void TableIsFull(ILogger logger, string name, int maxKeys);
-
-    [LoggerMessage(
-        404,
-        LogLevel.Warning,
-        "AttemptAcquire has failed at the rate limit {Name} although permits were free, because another instance counts the key and an attempt does not wait for its answer. Call AcquireAsync, or set BlockForOwner in AddClusterRateLimits"
-    )]
-    private static partial void AttemptCouldNotWait(ILogger logger, string name);
 
     private sealed class Tally(LocalLimit limit, MemberTags tags)
     {

@@ -103,9 +103,10 @@ internal sealed class NamedLimits(
         using var scope = driver.Enter();
         var source = new LimitSource(driver, scope.Extension.LimitOf(name), new UseWarnings(name, logger))
         {
+            Requests = requests,
             BlocksForOwner = options.BlockForOwner,
             SinglePass = SinglePass,
         };
-        return (new(source with { Requests = requests }), new(source));
+        return (new(source with { IsForRequests = true }), new(source));
     }
 }

@@ -18,6 +18,9 @@ internal sealed class RateLimitExtension : Extension
     private const int SweptEntries = 2_048;
     private const long UpkeepTime = 250 * TimeSpan.TicksPerMillisecond;
 
+    // How long a release for a key that has moved waits to be passed on. The new owner refuses its permits meanwhile, but each passing reads all counts.
+    private const long PassOnTime = 20 * TimeSpan.TicksPerMillisecond;
+
     // The least age of an answer before the statistics ask the owner again. Reading them for each request must not double the calls to the owner.
     private const long RefreshTime = 100 * TimeSpan.TicksPerMillisecond;
 
@@ -128,11 +131,6 @@ internal sealed class RateLimitExtension : Extension
             canWait
         );
         limit.LatestKey = request.Key;
-
-        if (canWait && limit.UnclaimedAttempt?.Key == request.Key)
-        {
-            limit.UnclaimedAttempt = null;
-        }
 
         scope.Extension.Client.Acquire(request);
         return (request, request.BeginWaiting());
@@ -248,7 +246,7 @@ internal sealed class RateLimitExtension : Extension
         _counts.IsEmpty
         && IsSettled
         && Client.Reports.IsIdle
-        && _limits.Values.All(limit => limit is { Keys.Count: 0, UnclaimedAttempt: null })
+        && _limits.Values.All(limit => limit.Keys.Count == 0)
         && _roster.Peers.All.All(peer => peer.Link?.HasFailed != true);
 
     /// <summary>
@@ -296,6 +294,13 @@ internal sealed class RateLimitExtension : Extension
     private Answer[] Decide(PermitBatch batch, ulong asker)
     {
         _handover.Add(batch.Reports.Select(report => report with { Holder = asker }));
+
+        if (_handover.HasForeignCounts)
+        {
+            _upkeepAt = Math.Min(_upkeepAt ?? long.MaxValue, Now.Ticks + PassOnTime);
+            PlanUpkeep();
+        }
+
         var answers = new Answer[batch.Acquires.Count];
         Dictionary<LimitKey, Answer>? blocking = null;
 
@@ -349,12 +354,6 @@ internal sealed class RateLimitExtension : Extension
         foreach (var limit in _limits.Values)
         {
             limit.Keys.Sweep(SweptEntries, Now.Ticks);
-
-            if (Now.Ticks >= limit.UnclaimedAttempt?.At + UpkeepTime)
-            {
-                limit.UnclaimedAttempt = null;
-                _telemetry.AttemptFailedEarly(limit);
-            }
         }
 
         foreach (var peer in _roster.Peers.All.Where(peer => peer.Link?.HasFailed == true))

@@ -7,9 +7,9 @@ public sealed class SwimRateLimitOptions
 {
     /// <summary>
     /// How long a request waits for the instance that counts its key. After that time, this instance decides by its local quota of the
-    /// limit. The default is 100 ms, and the bounds are 1 ms and 2 seconds.
+    /// limit. The default is one second, which outlasts TCP's repetition of a lost packet. The bounds are 1 ms and 2 seconds.
     /// </summary>
-    public TimeSpan OwnerTimeout { get; set; } = TimeSpan.FromMilliseconds(100);
+    public TimeSpan OwnerTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// The most keys that one limit counts at this instance. Beyond it, those that are furthest from their limit are forgotten.
@@ -18,9 +18,9 @@ public sealed class SwimRateLimitOptions
     public int MaxKeys { get; set; } = 100_000;
 
     /// <summary>
-    /// Whether <c>AttemptAcquire</c> and <c>GetStatistics</c> block their thread until the instance that counts the key has answered, which
-    /// takes a round trip and at most <see cref="OwnerTimeout"/>. The default is false: an attempt then fails if it needs that answer, and the
-    /// statistics are those of the last answer.
+    /// Whether <c>GetStatistics</c> blocks its thread until the instance that counts the key has answered, which takes a round trip and at most
+    /// <see cref="OwnerTimeout"/>. The default is false, and the statistics are then those of the last answer. With true, a middleware whose
+    /// options were passed to <c>UseRateLimiter</c> blocks too.
     /// </summary>
     public bool BlockForOwner { get; set; }
 

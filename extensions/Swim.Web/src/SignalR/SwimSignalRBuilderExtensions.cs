@@ -74,6 +74,7 @@ public static class SwimSignalRBuilderExtensions
         services.AddExtension(cluster, (provider, _) => provider.GetRequiredService<HubBackplane>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
         HubBridge.RememberManagers(services);
+        OwnHubManagers.Remember(services);
         services.Replace(
             ServiceDescriptor.Singleton(typeof(HubLifetimeManager<>), typeof(SwimHubLifetimeManager<>))
         );

@@ -8,7 +8,7 @@ namespace Swim.Yarp;
 
 /// <summary>
 /// Lets a client's first message wait for its first poll. A stopping instance answers a poll itself, so the client may send before any poll
-/// has reached its connection. .NET 11 refuses such a message with status 400, which ends the connection.
+/// has reached its connection. SignalR refuses such a message with status 400, which ends the connection.
 /// </summary>
 internal sealed class EarlySendPolicy : MatcherPolicy, IEndpointSelectorPolicy
 {

@@ -24,7 +24,7 @@ internal sealed class InstanceAffinity(
     private const string CircuitCookie = "swim-circuit";
     private const string SessionSuffix = ".swim-instance";
 
-    // From .NET 11 on, a client names its connection here when it refreshes its login.
+    // A client names its connection here when it refreshes its login.
     private const string RefreshHeader = "X-SignalR-Connection-Token";
 
     private readonly PassedConnections _passedConnections = new(directory);

@@ -34,6 +34,9 @@ internal sealed class ConnectionSubstitute(IServiceProvider services, Forwarding
         context.Connection.Id = connection.Id;
         context.Connection.LocalIpAddress = local?.Address;
         context.Connection.LocalPort = local?.Port ?? 0;
+        context.Features.Set<IConnectionEndPointFeature>(
+            new ClientEndPoints { LocalEndPoint = local, RemoteEndPoint = hop.Client }
+        );
 
         if (connection.Tls is not null || context.Features.Get<ITlsHandshakeFeature>() is not null)
         {

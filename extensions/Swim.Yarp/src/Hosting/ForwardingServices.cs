@@ -70,12 +70,18 @@ internal static class ForwardingServices
         services.AddSingleton<ConnectionSubstitute>();
         services.AddSingleton<RetryWaits>();
         services.AddSingleton<RequestForwarder>();
+        services.AddSingleton(provider => new HttpCheckup(
+            provider.GetMemberContext(name),
+            provider.GetRequiredService<OwnerDirectory>(),
+            provider.GetRequiredService<HopClient>()
+        ));
         services.AddHostedService<ForwardingWarnings>();
 
         // The first filter is the outermost, so it also comes before the one for ASPNETCORE_FORWARDEDHEADERS_ENABLED.
         services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, ArrivalFilter>());
 
         builder.AddMessageHandler(HopTicket.CallName, TicketIssuer.AnswerAsync);
+        builder.AddMessageHandler(Checkup.HttpCallName, HttpCheckup.AnswerAsync);
         return cluster;
     }
 }

@@ -52,8 +52,12 @@ internal sealed class HopClient : IDisposable
         _forwarder = isReplaced ? registered : CreateForwarder(clock);
         (_lifetime, _options) = (lifetime, options.Value);
         _tls = handler.SslOptions;
+        ConnectsDirectly = !isReplaced && handler is { UseProxy: false, ConnectCallback: null };
         _invoker = new(new FlushingHandler(handler));
     }
+
+    /// <summary>Whether requests go straight to the address of their owner, and not through a proxy, a callback or a forwarder of the application.</summary>
+    public bool ConnectsDirectly { get; }
 
     /// <summary>Whether the application has given this instance a certificate to show to owners.</summary>
     public bool HasCertificate =>

@@ -1,9 +1,9 @@
 namespace Swim.FaultSimulation;
 
 /// <summary>
-/// R14.12, R16.10: judges each member that <see cref="SwimNodeOptions.FastCrashDetection"/> declares Down before its suspicion is over. A crash has
+/// R14.12, R14.13, R16.10: judges each member that <see cref="SwimNodeOptions.FastCrashDetection"/> declares Down before its suspicion is over. A crash has
 /// two signs, which are a closed port and a refused stream. If that member is running, a fault must have forged both signs on its path during the
-/// probe.
+/// probe or the examination.
 /// </summary>
 internal sealed class EarlyDowns(FaultRun run)
 {
@@ -21,6 +21,8 @@ internal sealed class EarlyDowns(FaultRun run)
     public void Follow(VirtualProcess prober)
     {
         List<FailedProbe> failed = [];
+        Dictionary<IPEndPoint, double> tcpCheckedAt = [];
+        prober.TcpChecked += port => tcpCheckedAt[port] = Now;
 
         // A member probes one peer at a time, so a probe has begun after the end of the one before.
         var lastEndedAt = Now;
@@ -41,7 +43,8 @@ internal sealed class EarlyDowns(FaultRun run)
                 { Kind: SwimEventKind.MemberDown, Cause: ChangeCause.ClosedPort, Identity: var identity }
             )
             {
-                Judge(prober, identity, failed.FindAll(one => one.Target == identity));
+                var examinedAt = tcpCheckedAt.GetValueOrDefault(identity.EndPoint, double.MinValue);
+                Judge(prober, identity, failed.FindAll(one => one.Target == identity), examinedAt);
             }
         };
     }
@@ -52,7 +55,12 @@ internal sealed class EarlyDowns(FaultRun run)
         && !LooksRefused(prober, target, probe.BeganAt);
 
     /// <summary>Checks that an early Down was justified. A failure is thrown later, because the member catches what its callbacks throw.</summary>
-    private void Judge(VirtualProcess prober, NodeIdentity identity, List<FailedProbe> probes)
+    private void Judge(
+        VirtualProcess prober,
+        NodeIdentity identity,
+        List<FailedProbe> probes,
+        double tcpCheckedAt
+    )
     {
         if (FindRunning(identity) is not { } target)
         {
@@ -61,6 +69,12 @@ internal sealed class EarlyDowns(FaultRun run)
         }
 
         var since = probes.Find(one => one.EndedAt >= probes[^1].EndedAt - CheckSeconds)?.BeganAt ?? Now;
+
+        // An examination checks the UDP port just before the TCP port.
+        if (tcpCheckedAt >= Now - CheckSeconds)
+        {
+            since = Math.Min(since, tcpCheckedAt - CheckUdpPort.AnswerTimeout.TotalSeconds);
+        }
 
         if (!LooksClosed(prober, target, since) || !LooksRefused(prober, target, since))
         {

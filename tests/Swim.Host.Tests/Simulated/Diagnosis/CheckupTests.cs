@@ -159,7 +159,10 @@ public sealed class CheckupTests : ChannelTest
         );
         Cluster.Run(60);
 
-        Assert.Equal(SwimHintKind.Refused, Assert.Single(culprit.Hints).Kind);
+        Assert.Equal(
+            [SwimHintKind.Refused, SwimHintKind.NotAdmitted],
+            culprit.Hints.Select(hint => hint.Kind)
+        );
         var hint = Assert.Single(healthy.Hints, hint => !hint.IsOfIsolation);
         Assert.Equal((SwimHintKind.Stranger, culprit.EndPoint), (hint.Kind, hint.Member));
         Assert.True(hint.IsCauseAtOther(healthy.Member.Snapshot));

@@ -11,7 +11,7 @@ public sealed class HintTests
         var seed = _cluster.Add();
         var one = _cluster.Start(Defaults, seed);
         Assert.True(one.Member.Seeds.IsUnanswered);
-        _cluster.Within(9, () => one.Hints.Count > 0);
+        _cluster.Within(9, () => one.Hint(SwimHintKind.NoAnswer) is not null);
         Assert.Equal(5, one.Logged(TestLog.AskingSeed));
         _cluster.Run(400);
         AssertHint(one, SwimHintKind.NoAnswer, "No seed answers (10.0.0.1:7946).");
@@ -144,7 +144,7 @@ public sealed class HintTests
 
     private static void AssertHint(VirtualMachine at, SwimHintKind kind, string words)
     {
-        var hint = Assert.Single(at.Hints);
+        var hint = Assert.Single(at.Hints, one => one.Kind != SwimHintKind.NotAdmitted);
         Assert.Equal((kind, at.Identity, true), (hint.Kind, hint.Observer, hint.IsOwn));
         Assert.Contains(words, hint.Text);
     }

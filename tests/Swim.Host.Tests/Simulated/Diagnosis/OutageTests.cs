@@ -181,6 +181,7 @@ public sealed class OutageTests
     public void A_member_that_was_paused_declares_no_member_down_before_it_keeps_up()
     {
         var all = _cluster.Form(2, _options with { RecordingPath = "recording" });
+        all[1].IsUnplugged = true;
         all[1].Crash();
         _cluster.Within(5, () => all[0].Logged(TestLog.Suspected) == 1);
         all[0].Process.Pause(60);

@@ -48,7 +48,7 @@ public sealed class JoinHandoverTests
     }
 
     [Fact]
-    public void R17_7_members_that_all_start_together_are_ready_without_a_wait()
+    public void R17_7_members_that_all_start_together_are_ready_as_soon_as_they_have_founded_a_cluster()
     {
         var all = Enumerable
             .Range(0, 5)
@@ -57,7 +57,8 @@ public sealed class JoinHandoverTests
         _cluster.Names["service"] = [.. all.Select(one => one.EndPoint)];
         all.ForEach(one => one.Start());
 
-        _cluster.Within(0.2, () => all.TrueForAll(one => one.Process.IsReady));
+        _cluster.Run(4.5);
+        _cluster.Within(1, () => all.TrueForAll(one => one.Process.IsReady));
     }
 
     /// <summary>A sync by datagram skips items for a member that has not answered a probe of its peer yet.</summary>

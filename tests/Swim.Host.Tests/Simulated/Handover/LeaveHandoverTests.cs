@@ -220,6 +220,33 @@ public sealed class LeaveHandoverTests
         _cluster.Within(2, () => Has(newcomer, "late"));
     }
 
+    /// <summary>The answers of the only peer are held up until it has let a newcomer in, and has left too.</summary>
+    [Fact]
+    public void R17_8_a_member_asks_its_seeds_again_after_its_last_peer_has_gone()
+    {
+        var options = Defaults with { Seeds = [SeedAddress.Parse("service")] };
+        _cluster.Names["service"] = [];
+        var all = _cluster.Form(2, options);
+        var (leaver, peer) = (all[0], all[1]);
+        _cluster.Names["service"] = [peer.EndPoint];
+        _cluster.Network.Cut([peer.Number], [leaver.Number]);
+        leaver.Process.Stop(finishSeconds: 0.5);
+        _cluster.Run(0.4);
+        leaver.SetState("late", new byte[2000]);
+        _cluster.Run(0.6);
+        var newcomer = _cluster.Start(Defaults, peer);
+        _cluster.Run(0.1);
+        _cluster.Names["service"] = [newcomer.EndPoint];
+        peer.Process.Stop(finishSeconds: 5);
+        _cluster.Run(0.1);
+        Assert.False(Has(peer, "late"));
+
+        _cluster.Network.Heal();
+
+        _cluster.Within(2, () => !leaver.IsRunning);
+        Assert.True(Has(newcomer, "late"));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -131,15 +131,11 @@ public sealed class SlowJoinTests
     }
 
     [Fact]
-    public void R17_7_a_new_cluster_waits_three_probe_periods_for_a_silent_seed_and_names_it()
+    public void R17_7_two_members_wait_for_their_silent_seed_however_long_it_stalls()
     {
         var next = StartTwoWhileOldStalls(seconds: 60);
 
-        Assert.InRange(_cluster.Within(4, () => next.Process.IsReady), 3, 4);
-        Assert.Contains(
-            $"seed {_old.EndPoint}",
-            Assert.Single(next.Process.Log.Entries(TestLog.JoinIncomplete)).Message
-        );
+        Assert.InRange(AssertReadyWithAll(next, within: 75), 59, 75);
     }
 
     [Fact]

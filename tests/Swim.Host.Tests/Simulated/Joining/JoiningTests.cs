@@ -39,7 +39,7 @@ public sealed class JoiningTests
         var early = _cluster.Start(Defaults, seed);
         _cluster.Start(Defaults, early);
         _cluster.Run(30);
-        Assert.Empty(early.Hints);
+        Assert.Equal(SwimHintKind.NotAdmitted, Assert.Single(early.Hints).Kind);
         seed.Start();
         _cluster.Within(6, () => _cluster.IsWhole);
     }
@@ -216,7 +216,10 @@ public sealed class JoiningTests
         _cluster.Run(60);
         Assert.Empty(lost.Member.Snapshot.MembershipState);
         Assert.NotEmpty(lost.Process.Frames);
-        Assert.StartsWith("10.0.0.1:7946 hears this member", Assert.Single(lost.Hints).Text);
+        Assert.StartsWith(
+            "10.0.0.1:7946 hears this member",
+            Assert.Single(lost.Hints, hint => hint.IsCause).Text
+        );
 
         // Without keys it is let in before it answered, so it goes up and down at the seed.
         Assert.Equal(hasKeys ? null : lost.Identity.EndPoint, seed.Hint(SwimHintKind.WrongAddress)?.Member);

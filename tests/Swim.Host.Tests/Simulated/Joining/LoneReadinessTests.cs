@@ -49,7 +49,7 @@ public sealed class LoneReadinessTests
         _cluster.Names["pods"] = [added.EndPoint, IPEndPoint.Parse("192.0.2.9:7946")];
         _cluster.LookupSeconds = 0.2;
         added.Start();
-        Assert.Equal(aloneAfter == 0, added.Process.IsReady);
+        Assert.Equal(aloneAfter == 0 ? Readiness.Alone : Readiness.Unadmitted, added.Parts.ReadReadiness());
         _cluster.Run(60);
         Assert.False(added.Process.IsReady);
 
@@ -58,40 +58,39 @@ public sealed class LoneReadinessTests
     }
 
     [Theory]
-    [InlineData("a name", 30, 30)]
-    [InlineData("a name", 0, 1.5)]
-    [InlineData("a list", 30, 30)]
-    [InlineData("second addresses", 30, 31.5)]
-    public void R17_12_The_only_running_instance_of_its_seeds_is_ready_after_AloneAfter(
+    [InlineData("a name", 1, 4.5)]
+    [InlineData("a list", 1, 4.5)]
+    [InlineData("second addresses", 1, 4.5)]
+    [InlineData("a list", 2, 30)]
+    public void R17_12_The_only_running_instance_of_its_seeds_is_ready_if_the_other_ports_are_closed(
         string seeds,
-        double aloneAfter,
+        int others,
         double readyAt
     )
     {
-        VirtualMachine[] both = [_cluster.Add(), _cluster.Add()];
-        _cluster.Names["pods"] = [.. both.Select(one => one.EndPoint)];
-        both[0].Options = Defaults with
+        VirtualMachine[] all = [.. Enumerable.Range(0, 1 + others).Select(_ => _cluster.Add())];
+        _cluster.Names["pods"] = [.. all.Select(one => one.EndPoint)];
+        all[0].Options = Defaults with
         {
-            AloneAfter = TimeSpan.FromSeconds(aloneAfter),
             Seeds =
                 seeds == "a name"
                     ? Listed.Seeds
                     :
                     [
-                        .. both.Select(one =>
+                        .. all.Select(one =>
                             SeedAddress.Parse($"{(seeds == "a list" ? one.EndPoint : one.SecondEndPoint)}")
                         ),
                     ],
         };
-        both[0].Start();
+        all[0].Start();
         _cluster.Run(readyAt - 0.1);
-        Assert.False(both[0].Process.IsReady);
+        Assert.False(all[0].Process.IsReady);
 
-        _cluster.Within(0.5, () => both[0].Process.IsReady);
-        _cluster.Happened = () => Assert.True(both[0].Process.IsReady);
-        both[1].Options = both[0].Options;
-        both[1].Start();
-        _cluster.Within(5, () => _cluster.IsWhole && both[1].Process.IsReady);
+        _cluster.Within(0.7, () => all[0].Process.IsReady);
+        _cluster.Happened = () => Assert.True(all[0].Process.IsReady);
+        all[1].Options = all[0].Options;
+        all[1].Start();
+        _cluster.Within(5, () => _cluster.IsWhole && all[1].Process.IsReady);
     }
 
     [Fact]
@@ -111,13 +110,12 @@ public sealed class LoneReadinessTests
     [Theory]
     [InlineData("has a wrong port in its seeds")]
     [InlineData("is not among its seeds")]
-    [InlineData("has a further name without addresses")]
+    [InlineData("has a further name without addresses, and no name of its own")]
     [InlineData("is strict")]
-    [InlineData("has been refused by a seed")]
-    [InlineData("is rejected at first, and then gets no answer")]
+    [InlineData("is rejected by a firewall")]
     public void R17_12_Closed_ports_do_not_make_a_member_ready_that(string fault)
     {
-        var (added, other) = (_cluster.Add(Listed), _cluster.Add(Defaults with { ClusterName = "other" }));
+        var (added, other) = (_cluster.Add(Listed), _cluster.Add());
         _cluster.Names["pods"] = fault switch
         {
             "has a wrong port in its seeds" =>
@@ -133,20 +131,12 @@ public sealed class LoneReadinessTests
             StrictGuarantees = fault == "is strict",
             Seeds =
             [
-                .. Listed.Seeds,
-                .. fault.EndsWith("without addresses", StringComparison.Ordinal)
-                    ? new[] { SeedAddress.Parse("none") }
-                    : [],
+                .. fault.EndsWith("of its own", StringComparison.Ordinal)
+                    ? [added.Seed, other.Seed, SeedAddress.Parse("none")]
+                    : Listed.Seeds,
             ],
         };
-
-        if (fault == "has been refused by a seed")
-        {
-            other.Start();
-            _cluster.After(10, other.Crash);
-        }
-
-        _cluster.After(12, () => other.IsUnplugged = fault.EndsWith("no answer", StringComparison.Ordinal));
+        other.RejectsTcpByIcmp = fault == "is rejected by a firewall";
         added.Start();
         _cluster.Run(120);
 
@@ -162,17 +152,17 @@ public sealed class LoneReadinessTests
     ) =>
         Assert.Equal(
             readiness,
-            $"{Life.AtStart(seeks: false, syncs: true).ServeAlone().Meet(joins: true, isNewcomer).Readiness}"
+            $"{Life.AtStart(seeks: false, syncs: true, Admission.Admitted).Meet(joins: true, isNewcomer).Readiness}"
         );
 
     [Fact]
-    public void R17_12_A_member_whose_seed_is_its_own_port_on_loopback_is_ready_at_once()
+    public void R17_12_A_member_whose_seed_is_its_own_port_on_loopback_is_ready_once_running_members_have_had_time_to_find_it()
     {
         var only = _cluster.Add(Defaults with { Seeds = [SeedAddress.Parse("127.0.0.1:7946")] });
         only.Addresses = [];
         only.Options = only.Options with { AdvertiseEndPoint = only.EndPoint };
         only.Start();
 
-        _cluster.Within(0.1, () => only.Process.IsReady);
+        Assert.InRange(_cluster.Within(5, () => only.Process.IsReady), 4.5, 4.75);
     }
 }

@@ -45,12 +45,13 @@ public sealed class ReferralTests
 
     [Theory]
     [MemberData(nameof(KeysAndProtocols))]
-    public void R16_13_The_only_instance_behind_a_balancer_serves_after_AloneAfter(
+    public void R16_13_The_only_instance_behind_a_balancer_serves_after_a_set_AloneAfter(
         bool hasKey,
         PacketChannel? only
     )
     {
         Prepare(hasKey, only);
+        _options = _options with { AloneAfter = TimeSpan.FromSeconds(30) };
         var first = AddBalanced().Start();
         _cluster.Run(29.9);
         Assert.False(first.Process.IsReady);
@@ -72,7 +73,7 @@ public sealed class ReferralTests
         _cluster.Run(200);
 
         Assert.False(added.Process.IsReady);
-        Assert.True(added.Process.Context.View.Reach.HasFlag(Reach.MayBeUnheard));
+        Assert.True(added.Process.Context.View.Reach.HasFlag(Reach.AwaitsAdmission));
     }
 
     [Theory]
@@ -93,15 +94,26 @@ public sealed class ReferralTests
     }
 
     [Fact]
-    public void R16_13_A_member_whose_seeds_are_itself_and_a_closed_port_is_the_first_after_AloneAfter()
+    public void R16_13_The_only_instance_still_recognizes_itself_when_its_balancer_ceases_to_forward_UDP()
+    {
+        var first = AddBalanced().Start();
+        _cluster.Run(35);
+        _cluster.Balancer.Only = PacketChannel.Stream;
+        _cluster.Run(150);
+
+        Assert.Contains("each request returns", first.Hint(SwimHintKind.NotAdmitted)?.Text);
+    }
+
+    [Fact]
+    public void R16_13_A_member_whose_seeds_are_itself_and_a_closed_port_is_the_first()
     {
         var first = Add(_cluster.Add().SecondEndPoint);
         first.Options = first.Options with { Seeds = [.. first.Options.Seeds, SeedAt(first.SecondEndPoint)] };
         first.Start();
 
-        _cluster.Run(29);
+        _cluster.Run(4);
         Assert.True(first.Parts.Reach.MayBeCutOff);
-        _cluster.Within(5, () => !first.Parts.Reach.MayBeCutOff);
+        _cluster.Within(1, () => !first.Parts.Reach.MayBeCutOff);
     }
 
     [Theory]
@@ -248,7 +260,7 @@ public sealed class ReferralTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void R16_13_Two_of_three_strict_members_are_a_majority_and_warn_only_of_a_balancer(bool isBalanced)
+    public void R16_13_Two_of_three_strict_members_are_a_majority(bool isBalanced)
     {
         _options = _options with { StrictGuarantees = true };
         VirtualMachine[] all = [AddBalanced(), AddBalanced(), AddBalanced()];
@@ -266,10 +278,6 @@ public sealed class ReferralTests
 
         _cluster.Run(8);
         Assert.False(all[0].Parts.Reach.MayBeCutOff);
-        Assert.Equal(
-            isBalanced,
-            all[0].Process.Log.Entries().Exists(entry => entry.Message.Contains("load balancer"))
-        );
     }
 
     [Fact]
@@ -282,17 +290,6 @@ public sealed class ReferralTests
         added.Start();
 
         _cluster.Within(8, () => _cluster.IsWhole);
-    }
-
-    [Fact]
-    public void R16_13_The_only_instance_still_recognizes_itself_when_its_balancer_ceases_to_forward_UDP()
-    {
-        var first = AddBalanced().Start();
-        _cluster.Run(35);
-        _cluster.Balancer.Only = PacketChannel.Stream;
-        _cluster.Run(150);
-
-        Assert.Null(first.Hint(SwimHintKind.NoAnswer));
     }
 
     private static SeedAddress SeedAt(IPEndPoint address) => SeedAddress.Parse($"{address}");

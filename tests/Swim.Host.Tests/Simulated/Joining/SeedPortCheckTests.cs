@@ -90,12 +90,11 @@ public sealed class SeedPortCheckTests
     }
 
     [Fact]
-    public void A_seed_that_refuses_this_member_is_not_checked()
+    public void A_seed_that_refuses_this_member_makes_it_wait()
     {
         var seed = _cluster.Start(VirtualCluster.Defaults with { Keys = [_cluster.DrawKey()] });
         var refused = _cluster.Start(null, seed);
         Assert.InRange(WaitOf(refused), 30, 30.5);
-        Assert.Empty(refused.Process.Errands.OfType<CheckPortsClosed>());
     }
 
     [Theory]

@@ -21,7 +21,7 @@ public sealed class KeyTests
 
         // Each stage is saved, logged and said once, and then nothing is left to do.
         Assert.Equal((3, 3), (all[1].Process.Errands.Count, all[1].Logged(TestLog.KeysChanged)));
-        Assert.Equal(12, all[1].Process.Events.Count(told => told.Kind == SwimEventKind.MetadataChanged));
+        Assert.Equal(13, all[1].Process.Events.Count(told => told.Kind == SwimEventKind.MetadataChanged));
         Assert.Equal(MemberClock.Never, all[1].Parts.Keys.DueAt);
     }
 

@@ -124,7 +124,7 @@ public sealed class AllowedNetworkTests
         _cluster.Run(70);
 
         Assert.Empty(one.Process.Frames);
-        Assert.DoesNotContain(one.Process.Errands, errand => errand is CheckPortsClosed);
+        Assert.DoesNotContain(one.Process.Errands, errand => errand is CheckUdpPort);
         Assert.All(outsiders, seed =>
             Assert.Contains($"the seed {seed.EndPoint}", one.Hint(SwimHintKind.OutsideNetworks)!.Text)
         );

@@ -27,7 +27,7 @@ public sealed class DepartureTests
         using var collected = new Collected(name);
         using var telemetry = new NodeTelemetry(collected, name, TimeProvider.System);
 
-        telemetry.Observe(() => all[0].Member.Snapshot, () => 0, () => 0);
+        telemetry.Observe(() => all[0].Member.Snapshot, () => 0, () => 0, () => [], () => true);
 
         Assert.Equal(1, collected.Of("swim.members", ("swim.member.status", "left")));
         Assert.Equal(0, collected.Of("swim.members", ("swim.member.status", "down")));

@@ -68,7 +68,7 @@ public sealed class LogFloodTests
         _cluster.Run(100);
         var entries = one.Process.Log.Entries();
         Assert.Equal(
-            [21, 24, 26, 61, 70],
+            [21, 24, 26, 61, 70, 102],
             entries.Where(entry => entry.Level >= LogLevel.Warning).Select(entry => entry.Id).Order()
         );
         Assert.Single(entries, entry => entry.Message.Contains("100 times in 495 s"));

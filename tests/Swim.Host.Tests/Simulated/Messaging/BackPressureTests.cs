@@ -14,7 +14,7 @@ public sealed class BackPressureTests : ChannelTest
     [Fact]
     public void R20_5_A_burst_far_above_the_buffers_arrives_whole()
     {
-        var (from, _, subscription) = Pair(Small);
+        var (from, _, subscription) = Pair(Skipping);
         var publishes = Enumerable
             .Range(1, 200)
             .Select(number => from.Messages.Publish(Topic, Payload(number, Large)))
@@ -109,7 +109,7 @@ public sealed class BackPressureTests : ChannelTest
         bool waits
     )
     {
-        var (from, _, subscription) = Pair(waits ? Paced : Small);
+        var (from, _, subscription) = Pair(waits ? Paced : Skipping);
         subscription.IsReading = false;
 
         // The subscriber needs longer than SendTimeout to read half of its queue.
@@ -122,10 +122,7 @@ public sealed class BackPressureTests : ChannelTest
         Cluster.Run(130);
 
         Assert.Equal(waits, subscription.Story == Numbers(1, 60));
-        Assert.Equal(
-            !waits,
-            from.Process.Log.Entries(92).Any(entry => entry.Message.Contains("WaitForSlowSubscribers"))
-        );
+        Assert.Equal(!waits, from.Logged(92) > 0);
     }
 
     [Fact]
@@ -166,7 +163,7 @@ public sealed class BackPressureTests : ChannelTest
     [Fact]
     public void R20_5_A_full_subscription_holds_up_no_other_name()
     {
-        var (from, to, subscription) = Pair(Small);
+        var (from, to, subscription) = Pair(Skipping);
         var other = to.Messages.Subscribe("other");
         subscription.IsReading = false;
         PublishInTurn(from, 1, 20, Large);
@@ -178,7 +175,7 @@ public sealed class BackPressureTests : ChannelTest
     [Fact]
     public void R20_5_A_paused_subscriber_among_eight_costs_the_others_one_wait_and_gets_an_exact_gap()
     {
-        var members = Cluster.Form(9, Small);
+        var members = Cluster.Form(9, Skipping);
         var subscriptions = members[1..].Select(member => Connect(members[0], member)).ToList();
         var usual = PublishInTurn(members[0], 1, 100, Large);
         Cluster.Run(1);
@@ -198,7 +195,7 @@ public sealed class BackPressureTests : ChannelTest
     [Fact]
     public void R20_5_A_subscriber_that_stays_slow_is_not_waited_for_again_at_once()
     {
-        var (from, _, subscription) = Pair(Small);
+        var (from, _, subscription) = Pair(Skipping);
         var waited = 0.0;
 
         for (var round = 0; round < 4; round++)
@@ -240,7 +237,7 @@ public sealed class BackPressureTests : ChannelTest
         var (from, to, subscription) = Pair(
             Small with
             {
-                Messaging = Small.Messaging with { MaxWaitingBytes = 256 * Kilobyte },
+                Messaging = Skipping.Messaging with { MaxWaitingBytes = 256 * Kilobyte },
             }
         );
         var sends = Enumerable

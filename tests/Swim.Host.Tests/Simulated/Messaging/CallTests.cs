@@ -60,7 +60,7 @@ public sealed class CallTests : ChannelTest
         var call = from.Messages.Ask(to.Identity, Topic, Payload(1));
         Cluster.Run(0.1);
         to.Crash();
-        Cluster.Run(0.1);
+        Cluster.Run(0.015);
 
         Assert.Equal(MessageError.MemberGone, ErrorOf(call));
         Assert.True(call.Failure is SwimMessageException { MayHaveBeenHandled: true });

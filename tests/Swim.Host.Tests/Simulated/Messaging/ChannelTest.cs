@@ -15,6 +15,13 @@ public abstract class ChannelTest
             Messaging = new() { BufferBytes = 256 * Kilobyte, QueueBytes = 256 * Kilobyte },
         };
 
+    /// <summary>The smallest buffers, and a topic that skips slow subscribers.</summary>
+    private protected static SwimNodeOptions Skipping { get; } =
+        Small with
+        {
+            Messaging = Small.Messaging with { SkipSlowSubscribers = [Topic] },
+        };
+
     private protected static byte[] Payload(int number, int size = 1)
     {
         var payload = new byte[size];

@@ -125,7 +125,7 @@ public sealed class LimitTests : ChannelTest
         double seconds
     )
     {
-        var messaging = Small.Messaging with { MaxPublishWait = TimeSpan.FromSeconds(seconds) };
+        var messaging = Skipping.Messaging with { MaxPublishWait = TimeSpan.FromSeconds(seconds) };
         var (from, _, subscription) = Pair(Small with { Messaging = messaging });
         subscription.IsReading = false;
 

@@ -159,10 +159,11 @@ internal sealed class MessageHistory
         Transmission Transmission
     )
     {
-        /// <summary>A publish that still waited for one subscriber when its process ended has reached the others.</summary>
+        /// <summary>A publish that still waited for one subscriber when its process ended, or that has skipped one, has reached the others.</summary>
         public bool MayHaveGoneOut =>
             Transmission
                 is { HasEnded: true, Failure: null }
-                    or { Kind: RecordKind.Published, Waiters: not null };
+                    or { Kind: RecordKind.Published, Waiters: not null }
+                    or { Unreached: not null };
     }
 }

@@ -241,7 +241,7 @@ public sealed class ResumeTests : ChannelTest
     [Fact]
     public void R20_7_The_echo_follows_the_gap_for_what_was_skipped()
     {
-        var (from, _, subscription) = Pair(Small);
+        var (from, _, subscription) = Pair(Skipping);
         subscription.IsReading = false;
         PublishInTurn(from, 1, 20, 64 * Kilobyte);
         Cluster.Run(2);
@@ -258,7 +258,7 @@ public sealed class ResumeTests : ChannelTest
     [Fact]
     public void R20_7_No_echo_overtakes_a_gap_that_is_behind_a_waiting_message()
     {
-        var (from, to, subscription) = Pair(Small);
+        var (from, to, subscription) = Pair(Skipping);
         subscription.IsReading = false;
         Enumerable
             .Range(1, 20)

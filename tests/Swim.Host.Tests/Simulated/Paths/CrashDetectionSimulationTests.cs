@@ -31,11 +31,7 @@ public sealed class CrashDetectionSimulationTests
 
     private static readonly Simulator Simulator = new(run => new CrashDetectionWorkload(run))
     {
-        Scenarios = randomSeed =>
-            Scenario.Of(randomSeed, Kinds, size: 3 + (randomSeed % 3), maxSeconds: 15) with
-            {
-                DetectsCrashesFast = true,
-            },
+        Scenarios = randomSeed => Scenario.Of(randomSeed, Kinds, size: 3 + (randomSeed % 3), maxSeconds: 15),
     };
 
     [Fact]

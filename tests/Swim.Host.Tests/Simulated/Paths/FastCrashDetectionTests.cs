@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R14.12, R16.10: whole members with <see cref="SwimNodeOptions.FastCrashDetection"/>.</summary>
+/// <summary>R14.12, R16.10: whole members that check the port of a member whose probe has failed.</summary>
 public sealed class FastCrashDetectionTests : PathTest
 {
     private const int ClosedPortEntry = 101;
@@ -8,7 +8,7 @@ public sealed class FastCrashDetectionTests : PathTest
     // The shortest suspicion, in seconds. A Down within this time must have come from a closed port.
     private const double ShortestSuspicion = 4;
 
-    private static readonly SwimNodeOptions Fast = Defaults with { FastCrashDetection = true };
+    private static readonly SwimNodeOptions Slow = Defaults with { FastCrashDetection = false };
 
     private int EarlyDowns => Cluster.Machines.Sum(one => one.Logged(ClosedPortEntry));
 
@@ -16,7 +16,11 @@ public sealed class FastCrashDetectionTests : PathTest
     [InlineData(5, 1, 2.4)]
     [InlineData(5, 3, 5)]
     [InlineData(3, 1, 2.4)]
-    public void R14_12_A_crash_is_known_without_the_wait_of_a_suspicion(int size, int crashed, double median)
+    public void R14_12_A_crash_whose_connections_end_unnoticed_is_known_without_the_wait_of_a_suspicion(
+        int size,
+        int crashed,
+        double median
+    )
     {
         var seconds = Enumerable.Range(1, 7).Select(SecondsUntilKnown).Order().ToList();
 
@@ -25,9 +29,9 @@ public sealed class FastCrashDetectionTests : PathTest
         double SecondsUntilKnown(int randomSeed)
         {
             var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };
-            var all = cluster.Form(size, Fast);
+            var all = cluster.Form(size);
             cluster.Run(3 + cluster.Random.NextDouble());
-            Array.ForEach(all[^crashed..], one => one.Crash());
+            Array.ForEach(all[^crashed..], one => one.Process.KillUnwatched());
             return cluster.Within(20, () => cluster.IsWhole);
         }
     }
@@ -35,7 +39,7 @@ public sealed class FastCrashDetectionTests : PathTest
     [Fact]
     public void R14_12_The_log_and_the_explanation_name_the_closed_port()
     {
-        var all = Cluster.Form(5, Fast);
+        var all = Cluster.Form(5);
         all[4].Crash();
         Cluster.Within(ShortestSuspicion, () => Cluster.IsWhole);
 
@@ -50,17 +54,12 @@ public sealed class FastCrashDetectionTests : PathTest
         Assert.All(all[..4], one => Assert.Equal(1, one.Logged(11)));
     }
 
-    [Theory]
-    [InlineData("TCP is dropped")]
-    [InlineData("streams are off")]
-    [InlineData("it has just joined")]
-    public void R16_10_A_crash_is_known_early_if(string condition)
+    [Fact]
+    public void R16_10_A_crash_is_known_early_if_the_member_has_just_joined()
     {
-        var options = Fast with { Streams = condition != "streams are off" };
-        Cluster.Network.HasStreams = condition != "TCP is dropped";
-        var all = Cluster.Form(5, options);
+        var all = Cluster.Form(5);
         Cluster.Run(10);
-        var victim = condition == "it has just joined" ? Cluster.Start(options, all[0]) : all[4];
+        var victim = Cluster.Start(Defaults, all[0]);
         Cluster.Within(1, () => all[0].Member.IsActive(victim.Identity));
         victim.Crash();
 
@@ -71,12 +70,29 @@ public sealed class FastCrashDetectionTests : PathTest
     [InlineData("the setting is off")]
     [InlineData("the machine is lost")]
     [InlineData("ICMP is dropped")]
-    [InlineData("no helper is left")]
+    [InlineData("TCP is dropped")]
+    [InlineData("streams are off")]
+    [InlineData("a Down is final")]
+    [InlineData("local health is off")]
+    [InlineData("suspicions need no confirmations")]
     public void R14_12_A_crash_takes_the_usual_time_if(string condition)
     {
+        var lan = Defaults.Config;
+        Cluster.Network.HasStreams = condition != "TCP is dropped";
         var all = Cluster.Form(
-            condition == "no helper is left" ? 2 : 5,
-            condition == "the setting is off" ? Defaults : Fast
+            5,
+            condition switch
+            {
+                "the setting is off" => Slow,
+                "streams are off" => Defaults with { Streams = false },
+                "a Down is final" => Defaults with { Config = lan with { DownIsFinal = true } },
+                "local health is off" => Defaults with { Config = lan with { MaxLocalHealth = 0 } },
+                "suspicions need no confirmations" => Defaults with
+                {
+                    Config = lan with { SuspicionConfirmations = 0 },
+                },
+                _ => Defaults,
+            }
         );
         all[^1].IsUnplugged = condition == "the machine is lost";
         all[^1].Icmp.AreDropped = condition == "ICMP is dropped";
@@ -91,12 +107,12 @@ public sealed class FastCrashDetectionTests : PathTest
     [InlineData(60)]
     public void R14_12_Lost_packets_make_no_member_Down_early(int percent)
     {
-        Cluster.Form(5, Fast);
+        Cluster.Form(5);
         Cluster.Degrade(percent);
         Cluster.Run(120);
 
         Assert.Equal(0, EarlyDowns);
-        Assert.Contains(Cluster.Machines, one => one.Process.Errands.OfType<CheckPortsClosed>().Any());
+        Assert.Contains(Cluster.Machines, one => one.Process.Errands.OfType<CheckUdpPort>().Any());
     }
 
     [Theory]
@@ -105,7 +121,7 @@ public sealed class FastCrashDetectionTests : PathTest
     [InlineData(Forwarded)]
     public void R14_12_A_paused_member_is_not_Down_early_even_if_it_has_only_TCP(string how)
     {
-        var all = Cluster.Form(5, Fast, one => BlockUdp(one, one.Number == 5 ? how : ""));
+        var all = Cluster.Form(5, Defaults, one => BlockUdp(one, one.Number == 5 ? how : ""));
 
         for (var pauses = 0; pauses < 5; pauses++)
         {
@@ -120,9 +136,9 @@ public sealed class FastCrashDetectionTests : PathTest
     [Fact]
     public void R16_10_A_paused_member_with_only_TCP_is_not_Down_early_for_one_that_has_never_heard_it()
     {
-        var all = Cluster.Form(4, Defaults, one => one.ForwardsOnlyTcp = one.Number == 4);
+        var all = Cluster.Form(4, Slow, one => one.ForwardsOnlyTcp = one.Number == 4);
         all[3].Process.Pause(20);
-        var newcomer = Cluster.Start(Fast, all[0]);
+        var newcomer = Cluster.Start(Defaults, all[0]);
         Cluster.Within(10, () => newcomer.Member.Snapshot.IsUnreachable(all[3].Identity));
         Cluster.Run(5);
 
@@ -132,7 +148,7 @@ public sealed class FastCrashDetectionTests : PathTest
     [Fact]
     public void R16_10_A_paused_member_is_not_Down_early_if_a_firewall_rejects_only_the_check()
     {
-        var all = Cluster.Form(5, Fast, one => one.RejectsNewFlows = true);
+        var all = Cluster.Form(5, Defaults, one => one.RejectsNewFlows = true);
         Cluster.Run(10);
         all[4].Process.Pause(20);
         Cluster.Within(10, () => all[0].Member.Snapshot.IsUnreachable(all[4].Identity));
@@ -141,29 +157,12 @@ public sealed class FastCrashDetectionTests : PathTest
         Assert.Equal(0, EarlyDowns);
     }
 
-    /// <summary>No stream has ever brought the newcomer a packet, but the paused member's machine accepts the stream of its probe.</summary>
-    [Fact]
-    public void R16_10_A_paused_member_is_not_Down_early_for_one_whose_sidecar_has_started_late()
-    {
-        var all = Cluster.Form(2, Defaults, one => one.RejectsNewFlows = true);
-        var newcomer = Cluster.Start(Fast, all[0]);
-        newcomer.RejectTcpFor(3);
-        Cluster.Run(20);
-        Assert.True(newcomer.Member.Metadata.LacksStreams);
-
-        all[1].Process.Pause(3.9);
-        Cluster.Run(10);
-
-        Assert.Equal(0, EarlyDowns);
-        Assert.NotEmpty(newcomer.Process.Errands.OfType<CheckPortsClosed>());
-    }
-
     [Theory]
     [InlineData(0)]
     [InlineData(60)]
     public void R16_10_A_refusal_from_before_the_probe_does_not_confirm_a_closed_port(int clockStep)
     {
-        var all = Cluster.Form(5, Fast);
+        var all = Cluster.Form(5);
         Cluster.Run(60);
 
         // The streams of the probes in these pauses are refused, while the port looks open.
@@ -189,13 +188,13 @@ public sealed class FastCrashDetectionTests : PathTest
         Cluster.Run(10);
 
         Assert.Equal(0, EarlyDowns);
-        Assert.Contains(all[..4], one => one.Process.Errands.OfType<CheckPortsClosed>().Any());
+        Assert.Contains(all[..4], one => one.Process.Errands.OfType<CheckUdpPort>().Any());
     }
 
     [Fact]
     public void R14_12_A_member_behind_a_rejecting_firewall_blames_no_other_and_is_back_after_it()
     {
-        var all = Cluster.Form(5, Fast);
+        var all = Cluster.Form(5);
         Cluster.Run(10);
         Cluster.CutOff(all[4], ScriptedFaults.Firewall);
         Cluster.Within(ShortestSuspicion, () => EarlyDowns > 0);
@@ -206,48 +205,5 @@ public sealed class FastCrashDetectionTests : PathTest
         var prober = all.First(one => one.Logged(ClosedPortEntry) == 1);
         var why = SwimExplanation.Of(all[4].EndPoint, prober.Parts.Diagnosis.Evidence.Read());
         Assert.Contains("firewall that rejected", why.Summary, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void An_idle_member_sends_the_same_with_the_setting()
-    {
-        Assert.Equal(BytesSent(Defaults), BytesSent(Fast));
-
-        static long BytesSent(SwimNodeOptions options)
-        {
-            var cluster = new VirtualCluster();
-            var all = cluster.Form(5, options);
-            cluster.Run(60);
-            Assert.All(all, one => Assert.Empty(one.Process.Errands.OfType<CheckPortsClosed>()));
-            return all.Sum(one => one.Process.Transport.BytesSent);
-        }
-    }
-
-    [Fact]
-    public void The_setting_is_refused_where_it_could_have_no_effect()
-    {
-        var lan = SwimConfig.Lan();
-
-        Assert.All(
-            [
-                lan with
-                {
-                    DownIsFinal = true,
-                },
-                lan with
-                {
-                    MaxLocalHealth = 0,
-                },
-                lan with
-                {
-                    SuspicionConfirmations = 0,
-                },
-            ],
-            config =>
-                Assert.Throws<ArgumentException>(
-                    "FastCrashDetection",
-                    (Fast with { Config = config }).Validate
-                )
-        );
     }
 }

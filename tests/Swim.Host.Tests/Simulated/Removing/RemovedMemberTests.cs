@@ -189,7 +189,14 @@ public sealed class RemovedMemberTests
         using var collected = new Collected(name);
         using var telemetry = new NodeTelemetry(collected, name, TimeProvider.System);
 
-        telemetry.Observe(() => all[0].Member.Snapshot, () => 0, () => 0, SwimSnapshotExtensions.IsRemoved);
+        telemetry.Observe(
+            () => all[0].Member.Snapshot,
+            () => 0,
+            () => 0,
+            () => [],
+            () => true,
+            SwimSnapshotExtensions.IsRemoved
+        );
 
         Assert.Equal(1, collected.Of("swim.members", ("swim.member.status", "left")));
         Assert.Equal(0, collected.Of("swim.members", ("swim.member.status", "down")));
@@ -208,7 +215,7 @@ public sealed class RemovedMemberTests
     [InlineData("web", "Several members that are down have the name web: 10.0.0.")]
     [InlineData("10.0.0.2", "10.0.0.2 is alive")]
     [InlineData("10.0.0.1:7946", "cannot remove itself")]
-    [InlineData("10.0.0.3:7946#1", "no member with the name or address")]
+    [InlineData("10.0.0.9", "no member with the name or address")]
     [InlineData("db", "These are down: 10.0.0.")]
     public void A_removal_is_refused_unless_it_names_one_member_that_is_down(string member, string reason)
     {

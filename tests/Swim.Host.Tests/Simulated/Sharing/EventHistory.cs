@@ -14,6 +14,9 @@ internal sealed class EventHistory(FaultRun run)
     private const double AgelessSeconds = 3;
     private const double FreshSeconds = 60;
 
+    // R16.12: a sync carries a content of up to this length. A longer content that gossip has missed comes only over TCP.
+    private const int SyncedBytes = 1024;
+
     // The manual promises the missed events to a member that was cut off for less than this time.
     private const double LongCutSeconds = 30;
 
@@ -101,22 +104,23 @@ internal sealed class EventHistory(FaultRun run)
         }
     }
 
-    /// <summary>The content of a long event comes only over TCP, and only in the minute in which the event is fresh.</summary>
-    private bool NeedsMissingTcp(Publication published, VirtualProcess reader) =>
-        published.Length > AgelessBytes
-        && run.Timeline.During(Harm.BrokenTcp, published.At + 45, published.At + 60)
-            .Any(fault => fault.Hits(published.Publisher, reader));
+    /// <summary>Whether TCP is broken at the end of the minute in which an event is fresh, so that a long content cannot be fetched.</summary>
+    private bool LacksTcp(Publication published, VirtualProcess holder, VirtualProcess reader) =>
+        run
+            .Timeline.During(Harm.BrokenTcp, published.At + 45, published.At + 60)
+            .Any(fault => fault.Hits(holder, reader));
 
     /// <summary>The faults that keep the content of a long event from passing between two processes. Datagrams are no substitute for TCP there.</summary>
     private IEnumerable<InjectedFault> TcpOutages(
         Publication published,
         VirtualProcess one,
         VirtualProcess other,
-        double until
+        double until,
+        int longestWithoutTcp
     ) =>
         run
             .Timeline.During(Harm.BrokenTcp, published.At, until)
-            .Where(fault => published.Length > AgelessBytes && fault.Hits(one, other));
+            .Where(fault => published.Length > longestWithoutTcp && fault.Hits(one, other));
 
     /// <summary>A publisher that stops leaves its event to a successor, which may be any member.</summary>
     private List<VirtualProcess> CarriersOf(Publication published) =>
@@ -133,7 +137,15 @@ internal sealed class EventHistory(FaultRun run)
                     published.At,
                     published.At + WriteHistory.SpreadSeconds,
                     WriteHistory.SpreadSeconds
-                ) || TcpOutages(published, carrier, reader, published.At + WriteHistory.SpreadSeconds).Any()
+                )
+                || TcpOutages(
+                        published,
+                        carrier,
+                        reader,
+                        published.At + WriteHistory.SpreadSeconds,
+                        AgelessBytes
+                    )
+                    .Any()
             );
 
     /// <summary>
@@ -145,7 +157,7 @@ internal sealed class EventHistory(FaultRun run)
         var (from, until) = (published.At, published.Holders[holder].Since);
         var dueAt = until + WriteHistory.SpreadSeconds;
         var cuts = run.Timeline.Between(holder, reader, published.At, Now).ToList();
-        var outages = TcpOutages(published, holder, reader, Now).ToList();
+        var outages = TcpOutages(published, holder, reader, Now, SyncedBytes).ToList();
 
         foreach (var fault in run.Timeline.Faults)
         {
@@ -174,6 +186,7 @@ internal sealed class EventHistory(FaultRun run)
     private bool IsOwedAfterCut(Publication published, VirtualProcess reader) =>
         published.Holders.Any(holder =>
             holder.Key != reader
+            && !(published.Length > SyncedBytes && LacksTcp(published, holder.Key, reader))
             && DueAt(published, holder.Key, reader) is { } dueAt
             && StaysUntil(holder.Key, holder.Value.Identity, dueAt)
             && StaysUntil(reader, published.Readers[reader], dueAt)
@@ -191,7 +204,9 @@ internal sealed class EventHistory(FaultRun run)
                 LeftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
             var isDisturbed = IsDisturbed(published, reader);
             var isOwed = isDisturbed && IsOwedAfterCut(published, reader);
-            var isExcused = (isDisturbed && !isOwed) || NeedsMissingTcp(published, reader);
+            var isExcused =
+                (isDisturbed && !isOwed)
+                || (published.Length > AgelessBytes && LacksTcp(published, published.Publisher, reader));
             OwedAfterCut += isOwed && !isExcused ? 1 : 0;
 
             Assert.True(

@@ -22,7 +22,8 @@ public sealed class RemovalTests
         _cluster.Run(Hour - 10);
         Assert.All(all, one => Assert.Equal("empty", Assert.Single(one.Member.Snapshot.States).Key));
         Assert.True(NoneHas("order") && AllHave("empty") && AllKeep(3));
-        _cluster.Within(100, () => AllKeep(1));
+        RemoveMany(all[1], StateSweeper.Lasting);
+        _cluster.Within(100, () => AllKeep(1 + StateSweeper.Lasting));
         _cluster.Run(5);
         Assert.All(all, one => ReplayedNode.Of(new MemoryStream(one.Process.Recording.ToArray())));
     }
@@ -70,6 +71,94 @@ public sealed class RemovalTests
             _cluster.Run(Hour + 1);
             Assert.Equal(stage, StateMark.Of(Assert.Single(one.Member.Snapshot.States))!.Value.Stage);
         }
+    }
+
+    [Theory]
+    [InlineData(5, 24)]
+    [InlineData(5, 5.001)]
+    [InlineData(720, 2400)]
+    public void R17_4_a_lifetime_ends_with_a_pause_that_outlasts_it(int hours, double pausedHours)
+    {
+        var all = _cluster.Form(2);
+        Lease(all[0], "lease", hours * Hour);
+        _cluster.Run(1);
+        Array.ForEach(all, one => one.Process.Pause(pausedHours * Hour));
+
+        _cluster.Run((pausedHours * Hour) + 0.1);
+
+        Assert.True(NoneHas("lease"));
+    }
+
+    [Fact]
+    public void R17_4_a_pause_within_a_lifetime_moves_neither_its_end_nor_its_stages()
+    {
+        var one = _cluster.Start();
+        Lease(one, "lease", 5 * Hour);
+        one.Process.Pause(4.5 * Hour);
+        _cluster.Run((4.5 * Hour) + 1);
+
+        Assert.Equal(229, StateMark.Of(Assert.Single(one.Member.Snapshot.States))!.Value.Stage);
+        Assert.InRange(_cluster.Within(Hour, () => NoneHas("lease")), 1798.9, 1799.1);
+    }
+
+    [Fact]
+    public void R17_4_a_stage_that_arrives_late_does_not_prolong_a_lifetime()
+    {
+        var one = _cluster.Start();
+        Lease(one, "lease", 1000);
+        _cluster.Run(900);
+        var state = Assert.Single(one.Member.Snapshot.States);
+        var owner = (StateMark.Of(state)!.Value with { Stage = 1 }).ToOwner(
+            one.Member.Snapshot.FingerprintOf
+        );
+        SharedItem<NodeIdentity> late = new(
+            state.Kind,
+            state.Key,
+            owner,
+            state.Version,
+            state.Length,
+            state.Content
+        );
+
+        one.Do(() => one.Member.Instance.Restate(late, one.Member.Runtime));
+
+        Assert.Equal(owner, Assert.Single(one.Member.Snapshot.States).Owner);
+        Assert.InRange(_cluster.Within(1000, () => NoneHas("lease")), 99.9, 100.1);
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R17_5_hours_apart_bring_no_key_back_and_lose_no_write()
+    {
+        var all = _cluster.Form(2);
+        all[0].SetState("order", 1);
+        _cluster.Run(1);
+        _cluster.Split(all[1]);
+        Remove(all[0], "order");
+        all[1].SetState("written apart", 1);
+        _cluster.Run(2 * Hour);
+
+        _cluster.Network.Heal();
+
+        _cluster.Within(300, () => AllHave("written apart"));
+        _cluster.Run(60);
+        Assert.True(NoneHas("order"));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R17_5_a_member_that_got_all_removals_at_once_forgets_the_oldest_after_an_hour()
+    {
+        var first = _cluster.Start();
+        Remove(first, "oldest");
+        _cluster.Run(1);
+        RemoveMany(first, StateSweeper.Lasting);
+        var next = _cluster.Start(Defaults, first);
+        _cluster.Within(30, () => AllKeep(StateSweeper.Lasting + 1));
+        first.Stop();
+
+        Assert.InRange(_cluster.Within(Hour + 100, () => AllKeep(StateSweeper.Lasting)), Hour, Hour + 100);
+        Assert.DoesNotContain(next.Member.Snapshot.Data.Items, item => item.Key == "oldest");
     }
 
     [Fact]
@@ -253,6 +342,9 @@ public sealed class RemovalTests
 
     internal static void Remove(VirtualMachine one, string key) =>
         one.Do(() => one.Parts.Lifetimes.Remove(key));
+
+    internal static void RemoveMany(VirtualMachine one, int count) =>
+        Enumerable.Range(0, count).ToList().ForEach(key => Remove(one, $"{key}"));
 
     private static void Lease(VirtualMachine one, string key, int seconds) =>
         one.Do(() => one.Parts.Lifetimes.Set(key, new byte[] { 1 }, TimeSpan.FromSeconds(seconds)));

@@ -58,7 +58,11 @@ public sealed class WrongClockTests
         _all[0].Do(() => _all[0].Parts.Lifetimes.Remove("ahead"));
         var watcher = new SimulatedWatcher(_all[0].Process, "ahead", isPrefix: false);
         watcher.Read(steps: 1);
-        _cluster.Within(4000, () => _all.All(one => one.Member.Snapshot.StateCount == 0));
+        _all[2].ClockError = TimeSpan.FromDays(366);
+        RemovalTests.RemoveMany(_all[2], StateSweeper.Lasting);
+        _all[2].ClockError = TimeSpan.Zero;
+        _cluster.Run(3600);
+        _cluster.Within(400, () => _all.All(one => one.Member.Snapshot.StateCount == StateSweeper.Lasting));
 
         _all[1].SetState("ahead", 3);
         _cluster.Run(1);

@@ -10,6 +10,9 @@ internal sealed class CrashPlay(FaultRun run, Random random)
     private const double CalmSeconds = 65;
     private const double ResetSeconds = 645;
 
+    // The time in which instances find any evidence of a lost process.
+    private const double EvidenceSeconds = 150;
+
     /// <summary>Connects fatal work to the workload.</summary>
     public required Action<FatalWork> Poison { get; init; }
 
@@ -51,11 +54,11 @@ internal sealed class CrashPlay(FaultRun run, Random random)
     private void CrashInLoop()
     {
         var keepsAddress = random.Next(2) == 0;
-        var fatal = new FatalWork(Cluster, machine => Replace(machine, keepsAddress))
+        var fatal = new FatalWork(Cluster, machine =>
         {
-            Seconds = random.Draw([0, 0.002, 1, 30, 90]),
-            Remaining = random.Draw([3, 3, 6]),
-        };
+            Replace(machine, keepsAddress);
+            Cluster.After(EvidenceSeconds, RemoveUnseenEnds);
+        }) { Seconds = random.Draw([0, 0.002, 1, 30, 90]), Remaining = random.Draw([3, 3, 6]) };
         run.Timeline.Tell($"from now on, the work kills its process after {fatal.Seconds} s");
         Poison(fatal);
 
@@ -63,6 +66,15 @@ internal sealed class CrashPlay(FaultRun run, Random random)
         Cluster.Within(1000 * fatal.Remaining, () => fatal.IsOver || fatal.FewestRunning == 0);
         fatal.CheckSpacing();
         Assert.True(HasWarned(), "No warning names the work that crashes.");
+    }
+
+    /// <summary>R22.17: silent kills leave no evidence unless the seeds list the members, so work that has lost its quorum waits for an operator.</summary>
+    private void RemoveUnseenEnds()
+    {
+        if (AreKillsSilent && run.NeedsOperator && !run.Fleet.TryRemoveEnded())
+        {
+            Cluster.After(EvidenceSeconds, RemoveUnseenEnds);
+        }
     }
 
     private void DeployByKills()

@@ -4,7 +4,7 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// <param name="restart">Restarts the crashed instance of a machine. It stands for the service manager.</param>
 internal sealed class FatalWork(VirtualCluster cluster, Action<VirtualMachine> restart)
 {
-    // UnitSeconds is the default SettleTime. ClockSeconds is by how much clocks that differ or drift may shorten a wait.
+    // UnitSeconds is the default SettleTime. ClockSeconds is by how much clocks that drift may shorten a wait.
     private const double UnitSeconds = 10;
     private const double ClockSeconds = 2;
 
@@ -13,6 +13,10 @@ internal sealed class FatalWork(VirtualCluster cluster, Action<VirtualMachine> r
     // The attempts, from 0, beside which other work has begun late enough to be blamed for their crash.
     private readonly HashSet<int> _exempt = [];
     private (VirtualProcess Process, double BeganAt)? _attempt;
+
+    // For each pause, the seconds by which the new holder's time of day is ahead of its predecessor's. The last attempt seems longer by that much.
+    private readonly List<double> _clockLeads = [];
+    private double _clockError;
 
     /// <summary>How long a run lasts until it kills its process.</summary>
     public double Seconds { get; set; } = 1;
@@ -33,14 +37,18 @@ internal sealed class FatalWork(VirtualCluster cluster, Action<VirtualMachine> r
     public bool IsOver => Remaining == 0 && Pauses.Count == Crashes.Count;
 
     /// <summary>Records an attempt of the work, and kills its process after <see cref="Seconds"/> if crashes remain and the work still runs.</summary>
-    public void Attempt(VirtualProcess process, Func<bool> isRunning)
+    public void Attempt(VirtualProcess process, TimeProvider clock, Func<bool> isRunning)
     {
         _attempt = (process, cluster.Seconds);
+        var clockError = (clock.GetUtcNow() - VirtualCluster.Midnight).TotalSeconds - cluster.Seconds;
 
         if (Pauses.Count < Crashes.Count)
         {
             Pauses.Add(cluster.Seconds - Crashes[^1]);
+            _clockLeads.Add(Math.Max(clockError - _clockError, 0));
         }
+
+        _clockError = clockError;
 
         if (Remaining > 0)
         {
@@ -70,14 +78,15 @@ internal sealed class FatalWork(VirtualCluster cluster, Action<VirtualMachine> r
 
     public void CheckSurvival() => Assert.True(FewestRunning > 0, "The work has ended all instances.");
 
-    /// <summary>Checks that an instance has always run, and that the pauses double from the fifth crash on, unless an attempt was exempt.</summary>
+    /// <summary>Checks that an instance has always run, and that the time from one short attempt to the next doubles from the fifth crash on, unless an attempt was exempt.</summary>
     public void CheckSpacing()
     {
         CheckSurvival();
 
         foreach (var (index, pause) in Pauses.Index().Skip(4).ExceptBy(_exempt, one => one.Index))
         {
-            var least = Math.Min(UnitSeconds * Math.Pow(2, index - 3), 600) - ClockSeconds;
+            var wait = Seconds < 120 ? Math.Min(UnitSeconds * Math.Pow(2, index - 3), 600) : 0;
+            var least = wait - Seconds - ClockSeconds - _clockLeads[index];
             Assert.True(
                 pause >= least,
                 $"The attempts are not spaced: one began {pause:0.0} s after crash {index + 1}."

@@ -89,6 +89,25 @@ public sealed class HealthyWorkTests
         Assert.Empty(work.Warnings);
     }
 
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void Instances_that_are_killed_every_quarter_of_an_hour_and_replaced_pause_no_work(WorkKind kind)
+    {
+        var work = new GuardedWork(kind, 3);
+        var all = work.Cluster.Running;
+        List<int> pauses = [];
+
+        for (var kill = 0; kill < 30; kill++)
+        {
+            work.Cluster.After(2, () => all[kill % 3].Start());
+            var pause = work.Kill(all[kill % 3]);
+            pauses.Add((int)pause);
+            work.Cluster.Run(Math.Max(300 - pause, 3));
+        }
+
+        Assert.True(pauses.Max() <= 60, string.Join(' ', pauses));
+    }
+
     private static double KillAndRun(GuardedWork work)
     {
         var pause = work.Kill(work.Runner);

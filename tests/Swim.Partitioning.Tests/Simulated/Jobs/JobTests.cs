@@ -29,8 +29,8 @@ public sealed class JobTests
 
     [Theory]
     [InlineData(20, "(1, 3")]
-    [InlineData(500, "(1, 40)(2, 40)")]
-    public void Members_whose_seed_has_no_records_yet_wait_before_each_acts_alone(int listedAt, string runs)
+    [InlineData(500, "")]
+    public void Members_whose_seed_has_no_records_yet_wait_for_the_records(int listedAt, string runs)
     {
         for (var count = 0; count < 2; count++)
         {
@@ -47,7 +47,7 @@ public sealed class JobTests
     }
 
     [Fact]
-    public void A_member_that_is_its_only_seed_does_not_wait()
+    public void A_member_that_is_its_only_seed_waits_only_for_running_members_to_find_it()
     {
         var one = _cluster.Add(Defaults with { Seeds = [SeedAddress.Parse("pods")] });
         (_cluster.Names["pods"], one.Job) = (
@@ -55,7 +55,7 @@ public sealed class JobTests
             _job
         );
         one.Start();
-        AssertRuns(20, (1, 10));
+        AssertRuns(20, (1, 14));
     }
 
     [Theory]
@@ -91,7 +91,7 @@ public sealed class JobTests
         _cluster.Run(40);
         Assert.Equal([all[0]], _job.Runners);
         Assert.Empty(all[0].Hints);
-        Assert.Equal(0, Failures());
+        Assert.Equal(_job.Log.Entries(6).Count, Failures());
     }
 
     [Theory]

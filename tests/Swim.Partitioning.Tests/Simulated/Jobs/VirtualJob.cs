@@ -30,8 +30,8 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
     /// <inheritdoc cref="JobSetup.FinishTime"/>
     public TimeSpan? FinishTime { get; set; } = Timeout.InfiniteTimeSpan;
 
-    /// <summary>What a run throws when it is cancelled.</summary>
-    public Exception CancelFault { get; set; } = new OperationCanceledException();
+    /// <summary>What a run throws when it is cancelled; null if it returns.</summary>
+    public Exception? CancelFault { get; set; } = new OperationCanceledException();
 
     /// <summary>The numbers of the runs that throw, from 1.</summary>
     public int[] Failing { get; set; } = [];
@@ -67,7 +67,9 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
 
         if (Runners is [{ Process.Job.Active: { } run }])
         {
-            fatal.Attempt(run.Process, () => run is { EndedAt: null, CancelledAt: null });
+            fatal.Attempt(run.Process, run.Process.Job!.Clock, () =>
+                run is { EndedAt: null, CancelledAt: null }
+            );
         }
     }
 
@@ -98,10 +100,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             _cluster = cluster;
             _machine = machine;
             _process = process;
-            var clock = new VirtualScheduler(cluster, process, job.Drift(machine.Number))
-            {
-                RingsEarly = true,
-            };
+            Clock = new VirtualScheduler(cluster, process, job.Drift(machine.Number)) { RingsEarly = true };
 
             if (job.Traces is { } traces)
             {
@@ -110,7 +109,13 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
                 options.LeaseObserver = new LeaseRecorder<NodeIdentity>(traces[^1].Add).Observer;
             }
 
-            var setup = new JobSetup(job.Identity, RunAsync, options, clock, job.Log)
+            var setup = new JobSetup(
+                job.Identity,
+                stop => ApplicationCode.RunToEndAsync(RunAsync, stop),
+                options,
+                Clock,
+                job.Log
+            )
             {
                 FinishTime = job.FinishTime,
                 File = this,
@@ -121,6 +126,9 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
         }
 
         public VirtualJob Job { get; }
+
+        /// <summary>The job's clock, which may drift.</summary>
+        public VirtualScheduler Clock { get; }
         public JobRunner Runner => _driver.Shared;
         public Lease Lease => Runner.Lease!;
         public VirtualRun? Active { get; private set; }
@@ -173,7 +181,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             var ended = new TaskCompletionSource();
             Active = run;
             Job.History.Add(run);
-            Job.Fatal?.Attempt(_process, () => run is { EndedAt: null, CancelledAt: null });
+            Job.Fatal?.Attempt(_process, Clock, () => run is { EndedAt: null, CancelledAt: null });
             var fails = Job.Failing.Contains(Job.History.Count) || Job.FailingAt.Contains(_machine.Number);
             EndAfter(
                 Job.RunSeconds,
@@ -200,7 +208,7 @@ internal sealed class VirtualJob(VirtualCluster cluster, ClusterJobOptions optio
             }
 
             run.EndedAt = _cluster.Seconds;
-            run.HasSucceeded = fault is null;
+            run.HasSucceeded = fault is null && run.CancelledAt is null;
             _untold = run;
             Active = null;
             Runner.Lease?.Changed -= LeaseChanged;

@@ -108,6 +108,20 @@ public sealed class FalseEndTests : LeasedCluster
         Assert.InRange(UntilRun(2, 10), 1, 4.5);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_firewall_that_rejects_by_ICMP_forges_no_end_even_after_a_reset(int size)
+    {
+        var all = Form(size);
+        Cluster.CutOff(all[0], ScriptedFaults.IcmpFirewall);
+        all[0].Messages.Sockets.ToList().ForEach(socket => socket.Reset(tellsOther: true));
+        Cluster.Run(60);
+
+        Assert.All(all[1..], other => Assert.NotEqual(Fate.Ended, FateAt(other, all[0])));
+        JobHistory.CheckStrictly(Job.History);
+    }
+
     [Fact]
     public void Two_resets_within_seconds_look_like_one_firewall()
     {

@@ -48,6 +48,7 @@ public sealed class FoundingTests : LeasedCluster
         bool hasWitness
     )
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         Cluster.Database = hasWitness ? new VirtualDatabase(Cluster) : null;
         var survivor = Cluster.Add();
         var other = Cluster.Add(seeds: survivor);
@@ -107,6 +108,7 @@ public sealed class FoundingTests : LeasedCluster
         int most
     )
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = Cluster.Form(2);
 
         if (!hasMetadata)
@@ -115,7 +117,9 @@ public sealed class FoundingTests : LeasedCluster
         }
 
         Cluster.Run(10);
-        all[crashed].Crash();
+
+        // The crashed instance is still a member when the job is added.
+        all[crashed].Process.KillUnwatched();
         Cluster.Run(2);
         AddJob(all[1 - crashed]);
 
@@ -125,6 +129,7 @@ public sealed class FoundingTests : LeasedCluster
     [Fact]
     public void R22_5_A_lost_machine_counts_until_MaxPartitionTime_has_passed_since_it_fell_silent()
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = Cluster.Form(4);
         Array.ForEach(all[..2], machine => machine.Lose());
         Cluster.Run(100);

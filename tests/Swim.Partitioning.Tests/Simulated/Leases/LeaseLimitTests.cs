@@ -226,13 +226,14 @@ public sealed class LeaseLimitTests : LeasedCluster
     [Theory]
     [InlineData(2, false, 12)]
     [InlineData(2, true, 124)]
-    [InlineData(30, false, 152)]
+    [InlineData(30, false, 40)]
     public void A_job_waits_for_a_silent_seed_only_as_long_as_an_own_AloneAfter_says(
         int aloneAfter,
         bool leasesWait,
         int beginsAfter
     )
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var seed = Cluster.Add();
         Cluster.Split(seed);
         var member = Cluster.Add(
@@ -258,13 +259,17 @@ public sealed class LeaseLimitTests : LeasedCluster
         int most
     )
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         Options.RunOnEachSide = onEachSide;
         var all = Form(2);
         Cluster.Split(all[0]);
         all[0].Crash();
 
         Assert.InRange(UntilRun(2, 130), least, most);
-        Assert.Equal(!onEachSide, Job.Log.Entries(6).Any(entry => entry.Message.Contains("RunOnEachSide")));
+        Assert.Equal(
+            !onEachSide,
+            Job.Log.Entries(6).Any(entry => entry.Message.Contains("(MaxPartitionTime)"))
+        );
     }
 
     [Theory]

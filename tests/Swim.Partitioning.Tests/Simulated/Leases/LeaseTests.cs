@@ -100,6 +100,7 @@ public sealed class LeaseTests
     [InlineData(4)]
     public void Of_equal_halves_that_of_the_holder_continues_and_the_other_after_MaxPartitionTime(int size)
     {
+        _options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = Form(size);
         all[0].Process.Stop();
         _cluster.Within(5, () => !all[0].IsRunning);
@@ -299,6 +300,7 @@ public sealed class LeaseTests
     [Fact]
     public void Where_a_firewall_blocks_TCP_only_the_oldest_member_runs_the_job()
     {
+        _options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         _cluster.NeedTcp();
         _cluster.Network.HasStreams = false;
         _cluster.Form(3, prepare: one => one.Job = _job);

@@ -1,12 +1,13 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
-/// <summary>R22.5: further changes while members wait for a majority that they have lost.</summary>
+/// <summary>R22.5: further changes while members wait for a majority that they have lost, with a MaxPartitionTime.</summary>
 public sealed class QuorumWaitTests
 {
     private readonly VirtualCluster _cluster = new();
     private readonly VirtualJob _job;
 
-    public QuorumWaitTests() => _job = new VirtualJob(_cluster, new ClusterJobOptions());
+    public QuorumWaitTests() =>
+        _job = new VirtualJob(_cluster, new ClusterJobOptions { MaxPartitionTime = TimeSpan.FromMinutes(2) });
 
     [Fact]
     public void R22_5_A_short_partition_during_the_wait_for_a_quorum_gives_no_second_holder()

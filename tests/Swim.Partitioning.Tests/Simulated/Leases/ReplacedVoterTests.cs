@@ -115,6 +115,7 @@ public sealed class ReplacedVoterTests : LeasedCluster
     [InlineData(true)]
     public void R22_2_A_voter_that_was_paused_through_a_deployment_begins_no_second_lease(bool isStrict)
     {
+        Cluster.Names["instances"] = [System.Net.IPEndPoint.Parse("10.0.0.1:7946")];
         var all = Form(3, (isStrict ? Strict : Defaults) with { Seeds = [SeedAddress.Parse("instances")] });
         all[2].Process.Pause(50);
         Cluster.Run(22);
@@ -148,6 +149,7 @@ public sealed class ReplacedVoterTests : LeasedCluster
     [Fact]
     public void R22_4_Two_holders_with_the_same_number_become_one_after_a_partition()
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = Form(4);
 
         // A poll has no number, but its electorate (the set of voters) does. All members count on from a number whose clock is ahead.

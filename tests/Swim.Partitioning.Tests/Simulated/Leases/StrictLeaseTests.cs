@@ -110,7 +110,7 @@ public sealed class StrictLeaseTests : LeasedCluster
         all[1].Start();
         Cluster.Run(300);
         Assert.Empty(Job.History);
-        Assert.Contains("a majority of its seeds", all[0].Process.Job!.Lease.Status.Reason);
+        Assert.Contains("most seeds must run", all[0].Process.Job!.Lease.Status.Reason);
 
         all[2].Start();
         UntilRun(1, 15);
@@ -148,7 +148,7 @@ public sealed class StrictLeaseTests : LeasedCluster
         Cluster.Run(200);
 
         Assert.Null(Assert.Single(Job.History).CancelledAt);
-        Assert.True(all[3].Parts.Reach.MayBeUnheard);
+        Assert.True(all[3].Parts.Reach.AwaitsAdmission);
     }
 
     [Fact]

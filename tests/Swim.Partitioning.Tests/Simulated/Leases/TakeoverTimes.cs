@@ -25,7 +25,11 @@ internal static class TakeoverTimes
                 { Harm: Harm.Crash } crash when !run.Scenario.IsStrict => crash.From + CrashSeconds,
                 { } fault when LeavesQuorum(run, fault, last) => fault.From + SilenceSeconds,
                 { } loss when loss.Harm.HasFlag(Harm.Crash) => SilenceSeconds
-                    + (run.Scenario.IsStrict ? run.CalmSince : loss.From + FaultRun.PartitionSeconds),
+                    + (
+                        run.NeedsOperator
+                            ? run.CalmSince
+                            : loss.From + loss.Seconds + FaultRun.PartitionSeconds
+                    ),
                 { } outage when outage.Harm.HasFlag(Harm.Silence) => outage.RecoveredAt + SilenceSeconds,
                 { } shortage when shortage.Harm.HasFlag(Harm.ThreadShortage) => shortage.Until
                     + HandoverSeconds,

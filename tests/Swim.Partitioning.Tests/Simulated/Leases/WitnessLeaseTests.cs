@@ -134,6 +134,7 @@ public sealed class WitnessLeaseTests : LeasedCluster
     [Fact]
     public void R24_3_A_statement_that_hangs_does_not_keep_a_lost_voter_running()
     {
+        Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = Form(2);
         Cluster.Split(all[0]);
         Cluster.Run(40);

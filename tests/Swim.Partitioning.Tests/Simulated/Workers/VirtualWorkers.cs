@@ -100,7 +100,7 @@ internal sealed class VirtualWorkers(VirtualCluster cluster, int keys)
     private void Attempt(WorkerRun run) =>
         _fatal
             .GetValueOrDefault(run.Occasion.Key)
-            ?.Attempt(run.Process, () => run is { EndedAt: null, CancelledAt: null });
+            ?.Attempt(run.Process, run.Process.Scheduler, () => run is { EndedAt: null, CancelledAt: null });
 
     private void NoteEnd(WorkerRun run)
     {

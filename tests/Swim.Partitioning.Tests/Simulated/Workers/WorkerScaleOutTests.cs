@@ -59,7 +59,12 @@ public sealed class WorkerScaleOutTests
         _workers.Options.LeaseObserver = (_, _, _, outcome) =>
             hasAsked |= outcome.Effects.Any(effect => effect.IsAsk);
         var newcomer = _workers.Add(all);
-        _cluster.Within(1, () => newcomer.Process.IsReady);
+
+        while (!newcomer.Process.IsReady && _cluster.Seconds < newcomer.Process.StartedAt + 1)
+        {
+            _cluster.Run(0.0001);
+        }
+
         Array.ForEach(all, one => one.Process.Pause(3));
 
         _cluster.Run(1.8);

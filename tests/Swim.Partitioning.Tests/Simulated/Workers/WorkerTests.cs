@@ -73,6 +73,7 @@ public sealed class WorkerTests
     [Trait("Tier", "Slow")]
     public void A_survivor_runs_all_workers_after_the_longest_partition_and_says_so_once()
     {
+        _workers.Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = _workers.Form(3);
         _cluster.Split(all[0]);
         all[1].Crash();

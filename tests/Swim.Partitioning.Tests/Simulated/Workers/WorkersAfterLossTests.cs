@@ -53,6 +53,7 @@ public sealed class WorkersAfterLossTests
         bool hasWitness
     )
     {
+        _workers.Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         _cluster.Database = hasWitness ? new VirtualDatabase(_cluster) : null;
         var all = _workers.Form(4);
         Array.ForEach(all[2..], machine => machine.Lose());
@@ -65,6 +66,7 @@ public sealed class WorkersAfterLossTests
     [Fact]
     public void The_replacement_of_one_of_two_machines_gets_its_share_without_a_futile_move()
     {
+        _workers.Options.MaxPartitionTime = TimeSpan.FromMinutes(2);
         var all = _workers.Form(2);
         all[1].Lose();
         _cluster.Run(15);

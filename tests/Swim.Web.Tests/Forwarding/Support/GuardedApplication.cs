@@ -146,6 +146,11 @@ internal sealed class GuardedApplication : IAsyncDisposable
         return $"{parts.Count(part => part is not null)} features";
     }
 
+    private static bool HasEndPointsOfClient(HttpContext context) =>
+        context.Features.Get<IConnectionEndPointFeature>()
+            is { LocalEndPoint: IPEndPoint local, RemoteEndPoint: IPEndPoint remote }
+        && (local.Port, remote.Port) == (context.Connection.LocalPort, context.Connection.RemotePort);
+
     private static bool IsKnown(X509Certificate2? certificate) =>
         certificate?.Subject is "CN=customer" or "CN=instance";
 
@@ -308,6 +313,7 @@ internal sealed class GuardedApplication : IAsyncDisposable
             .MapGet("/zone", (HttpContext context) => $"{shard.Name} {context.Features.Get<IZone>()}")
             .AllowAnonymous();
         group.MapGet("/transport", (HttpContext context) => TransportOf(context.Features)).AllowAnonymous();
+        Require("ends", PolicyOf(HasEndPointsOfClient));
         Require("site", PolicyOf(context => context.Features.Get<Site>() != Site.Street));
         Require("networks", PolicyOf(context => context.Features.Get<Networks>() is null));
         Require(

@@ -16,6 +16,16 @@ public sealed class PresenceSimulationTests() : SimulationTests(Simulator, Fixed
     public void R28_6_A_copy_that_has_missed_a_batch_before_its_subscription_was_ready_is_repaired_at_the_start() =>
         Assert.Null(Simulator.Try(Scenario.Of(747360027).With([1, 2, 3, 4, 5])).Failure);
 
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R28_6_A_user_who_leaves_before_a_late_copy_is_complete_stays_as_a_leaver() =>
+        Assert.Null(Simulator.Try(Scenario.Of(RunKind.SingleFault, 249381449).With([])).Failure);
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public void R28_3_A_user_who_leaves_two_instances_just_before_their_pages_stays_as_a_leaver() =>
+        Assert.Null(Simulator.Try(Scenario.Of(RunKind.SingleFault, 718000008).With([1])).Failure);
+
     [Theory]
     [InlineData(5, "Joined", 1, null)]
     [InlineData(5, "Joined", 2, "in place of")]

@@ -199,6 +199,22 @@ public sealed class PresenceTests
         Assert.Equal(1000, newcomer.Count());
     }
 
+    [Theory]
+    [InlineData(1, 4)]
+    [InlineData(4, 1)]
+    public void R28_6_A_user_who_has_left_several_instances_stays_until_the_latest_of_their_times(
+        int first,
+        int second
+    )
+    {
+        var table = new PresenceTable(new(), () => 0, _ => { });
+
+        table.Inherit(new("", "ann", null, TimeSpan.FromSeconds(first)));
+        table.Inherit(new("", "ann", null, TimeSpan.FromSeconds(second)));
+
+        Assert.Equal(TimeSpan.FromSeconds(4).Ticks, table.NextEnd);
+    }
+
     [Fact]
     [Trait("Tier", "Slow")]
     public void R28_6_A_new_instance_gets_the_users_who_come_while_it_subscribes() =>

@@ -168,8 +168,14 @@ internal sealed class PresenceWorkload : Workload
             )
             || (Now < reader.StartedAt + 2 && _lastConnectedAt > reader.StartedAt)
             || Fleet.All.Exists(one =>
-                one.StoppingSince > Now - PresenceHistory.LeaveDelay && Fleet.MayHaveEndedUntold(one, reader)
+                one.StoppingSince > Now - PresenceHistory.LeaveDelay
+                && (Fleet.MayHaveEndedUntold(one, reader) || (isInherited && MayHaveToldNoSource(one)))
             );
+
+        // A new instance can inherit only the users that another instance has been told of.
+        bool MayHaveToldNoSource(VirtualProcess stopped) =>
+            Fleet.Running.FindAll(source => source != reader) is [_, ..] sources
+            && sources.TrueForAll(source => Fleet.MayHaveEndedUntold(stopped, source));
     }
 
     private void Connect(string user, string? room)

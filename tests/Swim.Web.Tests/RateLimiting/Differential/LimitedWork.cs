@@ -51,7 +51,6 @@ internal sealed class LimitedApplication : IAsyncDisposable
         _use = use;
         Sites = new()
         {
-            BlocksForOwner = use == LimiterUse.Attempts,
             PassesOptionsToMiddleware = passesOptionsToMiddleware,
             Limits = AddLimits,
             Map = app =>

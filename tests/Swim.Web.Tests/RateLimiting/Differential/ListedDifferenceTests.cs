@@ -20,11 +20,7 @@ public sealed class ListedDifferenceTests
         (Func<Side, Task<object?>> Run, object? Microsoft, object? Swim)
     > Examples = new()
     {
-        [Difference.Attempts] = (
-            Plain(side => side.Pair(Window).Other.AttemptAcquire().IsAcquired),
-            true,
-            false
-        ),
+        [Difference.Attempts] = (AttemptBlocksAsync, false, true),
         [Difference.FreePermits] = (Plain(FreePermitsElsewhere), 0L, 3L),
         [Difference.Totals] = (Plain(TotalOfAnotherKey), 0L, 1L),
         [Difference.Keys] = (SecondSpellingAsync, false, true),
@@ -67,6 +63,15 @@ public sealed class ListedDifferenceTests
 
     private static void Queue(RateLimiter limiter, int permits, CancellationToken? token = null) =>
         _ = limiter.AcquireAsync(permits, token ?? Deadline.Token).AsTask();
+
+    private static async Task<object?> AttemptBlocksAsync(Side side)
+    {
+        var attempt = side.Members.BeginAttempt(side.Pair(Window).Other);
+        var blocks = !attempt.IsCompleted;
+        side.Members.Run(0.1);
+        Assert.True((await attempt.Within("the attempt ends")).IsAcquired);
+        return blocks;
+    }
 
     private static long FreePermitsElsewhere(Side side)
     {
@@ -193,7 +198,7 @@ public sealed class ListedDifferenceTests
         var refusal = limiter.AttemptAcquire();
         Assert.True(refusal.TryGetMetadata(MetadataName.RetryAfter, out var wait));
 
-        // Microsoft's time depends on the version of .NET, and from .NET 11 on also on the real clock.
+        // Microsoft's time depends on the real clock.
         if (side.Limit is not null)
         {
             Assert.Equal(30.0, wait.TotalSeconds);

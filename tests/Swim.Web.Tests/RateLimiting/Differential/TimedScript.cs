@@ -131,25 +131,13 @@ internal sealed class TimedScript
         );
     }
 
-    /// <summary>If an attempt needs another member, this calls <c>AcquireAsync</c> next, because an attempt cannot wait for that member.</summary>
     private void Attempt()
     {
         var member = DrawMember();
         var permits = _random.Next(1, 4);
-        var lease = _limiters[member].AttemptAcquire(permits);
-
-        if (
-            lease == Web.RateLimiting.PermitLeases.Undecided
-            && _limiters.Count > 1
-            && Difference.Excuses(Difference.Attempts)
-        )
-        {
-            Acquire(member, permits);
-            return;
-        }
-
+        var lease = _members.BeginAttempt(_limiters[member], permits);
         _story.Add($"call {_calls.Count}: attempt {permits} at {member}");
-        _calls.Add(new(Task.FromResult(_original.AttemptAcquire(permits)), Task.FromResult(lease), new()));
+        _calls.Add(new(Task.FromResult(_original.AttemptAcquire(permits)), lease, new()));
     }
 
     private void Look()

@@ -9,6 +9,7 @@ namespace Swim.Web.Tests.RateLimiting.Differential;
 internal sealed class VirtualLimiters
 {
     private readonly VirtualCluster _cluster;
+    private readonly List<LocalLimit> _local = [];
 
     public VirtualLimiters(int members, int randomSeed = 1)
     {
@@ -39,17 +40,38 @@ internal sealed class VirtualLimiters
         return lease.Within("the request ends");
     }
 
-    /// <summary>Returns a key that the first member counts. Only there is an attempt decided at once.</summary>
+    /// <summary>Begins an attempt on a thread of its own, and returns when the attempt has ended or blocks for the owner.</summary>
+    public Task<RateLimitLease> BeginAttempt(RateLimiter limiter, int permits = 1)
+    {
+        var before = CountWaiting();
+        var attempt = new Task<RateLimitLease>(() => limiter.AttemptAcquire(permits));
+        var thread = new Thread(attempt.RunSynchronously);
+        thread.Start();
+        Assert.True(
+            SpinWait.SpinUntil(
+                () =>
+                    attempt.IsCompleted
+                    || (CountWaiting() > before && thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin)),
+                Deadline.Generous
+            )
+        );
+        return attempt;
+    }
+
+    /// <summary>Returns a key that the first member counts. Only there is a request decided at once.</summary>
     public string KeyOfFirstMember(LimitShape shape) =>
         Enumerable
             .Range(0, 1000)
             .Select(number => $"key {number}")
-            .First(key => shape.Create(Limits[0], key).AttemptAcquire(0).IsAcquired);
+            .First(key => shape.Create(Limits[0], key).AcquireAsync(0, Deadline.Token).AsTask().IsCompleted);
+
+    private int CountWaiting() => _local.Sum(limit => limit.LatestKey?.WaitingRequests ?? 0);
 
     private void Attach(VirtualProcess process)
     {
         var driver = RateLimitExtension.Attach(process.Context, new(), Log.Logger);
         var limits = new NamedLimits(driver, new(), new HttpContextAccessor(), Log.Logger);
         Limits.Add(limits.Get("test", isForRequests: false));
+        _local.Add(driver.Shared.LimitOf("test"));
     }
 }

@@ -10,6 +10,9 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
 {
     private const double KeySeconds = 6;
 
+    // The default OwnerTimeout, as the manual states it.
+    private const double TimeoutSeconds = 1;
+
     // The owner frees the permits of an instance that it has not heard for ten seconds.
     private const double RecoverySeconds = 12;
 
@@ -107,7 +110,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
 
     public override void Finish()
     {
-        Cluster.Run(0.2);
+        Cluster.Run(TimeoutSeconds + 0.1);
         TakeResults();
         Release(_ => true);
         Cluster.Run(0.1);
@@ -139,11 +142,6 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
 
     private void TakeResults()
     {
-        // R27.5: the permits of an instance are free once it has said farewell.
-        _held.RemoveAll(one =>
-            !one.At.Process.IsRunning || one.At.Process.Context.View.Phase == MemberPhase.Stopped
-        );
-
         // The owner may have counted a request whose process has ended before it was looked at.
         foreach (var ended in _open.Where(one => !one.At.Process.IsRunning))
         {
@@ -158,7 +156,7 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
             {
                 var waitsSince = Math.Max(since, TimeSpan.FromTicks(at.Process.PausedUntil).TotalSeconds);
                 Assert.True(
-                    Now <= waitsSince + 0.105,
+                    Now <= waitsSince + TimeoutSeconds + 0.005,
                     $"A request still waits at {at}, since {since:0.000} s."
                 );
             }
@@ -173,6 +171,11 @@ internal sealed class LimitWorkload(FaultRun run) : Workload(run)
         }
 
         _open.RemoveAll(one => one.Request.Result is not null);
+
+        // R27.5: the permits of an instance are free once it has said farewell.
+        _held.RemoveAll(one =>
+            !one.At.Process.IsRunning || one.At.Process.Context.View.Phase == MemberPhase.Stopped
+        );
         var held = _held.Sum(one => one.Request.Permits);
         Assert.True(
             held <= Concurrency.Limit

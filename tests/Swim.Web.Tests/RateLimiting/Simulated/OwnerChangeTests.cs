@@ -107,6 +107,50 @@ public sealed class OwnerChangeTests : LimitedCluster
         Assert.InRange(Granted(60, Thirty, key), 8, 10);
     }
 
+    [Theory, InlineData(0.2), InlineData(0.3), InlineData(0.9)]
+    public void R27_4_An_answer_that_waits_for_the_repetition_of_a_packet_lifts_no_limit(double delay)
+    {
+        var key = All[0].OwnedKey(Five, All);
+        Assert.Equal(5, Granted(5, Five, key, All[0]));
+        All[0].Process.Pause(delay);
+
+        Assert.Equal(0, Granted(5, Five, key, All[1]));
+    }
+
+    [Theory, InlineData(0), InlineData(1_000)]
+    public void R27_4_A_lost_owner_delays_no_request_beyond_a_second_and_no_request_after_that_second(
+        int queue
+    )
+    {
+        var rule = Thirty with { Limit = 10_000 };
+        var key = All[0].OwnedKey(rule, All);
+        var lostAt = Cluster.Seconds;
+        Cluster.Split(All[0].Machine);
+        List<(PermitRequest Request, double Since)> open = [];
+        var (longest, lastSlow) = (0.0, 0.0);
+
+        for (var step = 0; step < 3_000; step++, Cluster.Run(0.01))
+        {
+            if (step % 5 == 0)
+            {
+                open.Add((All[1 + (step % 2)].Acquire(rule, key, queue: queue), Cluster.Seconds));
+            }
+
+            Assert.DoesNotContain(open, one => one.Request.Result is not (null or PermitResult.Granted));
+            open.RemoveAll(one => one.Request.Result is not null);
+
+            foreach (var (_, since) in open.Where(one => Cluster.Seconds > one.Since + 0.1))
+            {
+                longest = Math.Max(longest, Cluster.Seconds - since);
+                lastSlow = Math.Max(lastSlow, since - lostAt);
+            }
+        }
+
+        Assert.Equal(2, All[1].Driver.Shared.Instances);
+        Assert.InRange(longest, 0.9, 1.001);
+        Assert.InRange(lastSlow, 0, 1.1);
+    }
+
     [Fact]
     public void A_local_quota_allows_no_more_than_the_owner_had_left()
     {
@@ -121,7 +165,7 @@ public sealed class OwnerChangeTests : LimitedCluster
     public void An_answer_that_is_only_late_is_counted_once()
     {
         var key = All[0].OwnedKey(Five, All);
-        All[0].Process.Pause(0.3);
+        All[0].Process.Pause(1.2);
         Assert.Equal(1, Granted(1, Five, key, All[1]));
         Cluster.Run(1);
 
@@ -136,7 +180,7 @@ public sealed class OwnerChangeTests : LimitedCluster
 
         for (var i = 0; i < 5; i++)
         {
-            All[0].Process.Pause(0.5);
+            All[0].Process.Pause(1.4);
             granted += Granted(30, Thirty, key, All[1]);
             Cluster.Run(1);
         }
@@ -219,8 +263,8 @@ public sealed class OwnerChangeTests : LimitedCluster
     {
         var rule = LimitRule.OfBucket(3, TimeSpan.FromSeconds(0.1), 1);
         var key = All[0].OwnedKey(rule, All);
-        All[0].Process.Pause(3);
-        var granted = 0;
+        All[0].Process.Pause(4);
+        var granted = Granted(1, rule, key, All[1]);
 
         for (var end = Cluster.Seconds + 2.9; Cluster.Seconds < end; Cluster.Run(0.02))
         {

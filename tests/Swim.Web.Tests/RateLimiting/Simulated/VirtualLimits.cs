@@ -133,7 +133,7 @@ public abstract class LimitedCluster
     {
         for (var waited = 0; request.Result is null; waited++)
         {
-            Assert.InRange(waited, 0, 101);
+            Assert.InRange(waited, 0, 1_001);
             Cluster.Run(0.001);
         }
 

@@ -71,8 +71,8 @@ module Options =
         | _ -> Values.config "--config" (Option.defaultValue 16 nodes) words
 
     let private fastCrashDetection (arguments: ParseResults<AgentArgument>) : bool =
-        arguments.Contains AgentArgument.FastCrashDetection
-        && Values.fastCrashDetection (config arguments)
+        arguments.GetResult(AgentArgument.FastCrashDetection, None)
+        |> Option.forall (Values.named "--fast-crash-detection" [ "true", true; "false", false ])
 
     /// What becomes of the recording of an earlier start is up to the member.
     let private recording (text: string) : string =
@@ -168,7 +168,6 @@ module Options =
             [
                 "--keys", arguments.Contains AgentArgument.Keys
                 "--signing", arguments.Contains AgentArgument.Signing
-                "--fast-crash-detection", arguments.Contains AgentArgument.FastCrashDetection
                 "--name", arguments.Contains AgentArgument.Name
                 "--tag", arguments.Contains AgentArgument.Tag
             ]

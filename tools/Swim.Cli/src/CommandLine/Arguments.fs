@@ -33,7 +33,8 @@ type AgentArgument =
     | [<Unique>] Name of NAME: string
     | Tag of ``KEY=VALUE``: string list
     | [<Unique>] Config of ``lan|wan|simple|local|foca-lan|foca-wan``: string list
-    | [<Unique; CustomCommandLine "--fast-crash-detection">] FastCrashDetection
+    | [<Unique; CustomCommandLine "--fast-crash-detection">] FastCrashDetection of
+        ``true|false``: string option
     | [<Unique>] Nodes of N: int
     | [<Unique>] Stats of SECONDS: int
     | [<Unique>] Record of FILE: string
@@ -82,9 +83,9 @@ type AgentArgument =
                 "the parameters of the protocol, the same for all members: lan, wan, simple (the paper's), local (one "
                 + "machine), foca-lan or foca-wan (foca's), followed by what differs, as in lan indirect-probes=5; lan "
                 + "if not given"
-            | FastCrashDetection ->
-                "declare a member that does not answer down at once if its machine reports its port as closed, which "
-                + "takes about two probe periods after a crash"
+            | FastCrashDetection _ ->
+                "whether a member that does not answer is down at once if two members find its ports closed; true if "
+                + "not given"
             | Nodes _ ->
                 "the expected number of members, from 1 to 1000000, for foca-lan and foca-wan; 16 if not given"
             | Stats _ -> "print the statistics at this interval, from 1 to 86400 seconds; never if not given"

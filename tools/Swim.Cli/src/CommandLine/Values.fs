@@ -134,7 +134,7 @@ module Values =
     let typedPath (path: string) : string = if path.Contains ' ' then $"\"{path}\"" else path
 
     /// The name of a path's file, as one types it.
-    let typedFileName (path: string) : string = typedPath (nonNull (Path.GetFileName path))
+    let typedFileName (path: string) : string = typedPath (Path.GetFileName path)
 
     /// Reads the path of a file that does not exist yet, in a folder that does, the value of that option.
     let newFile (option: string) (text: string) : string =

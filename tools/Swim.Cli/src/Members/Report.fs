@@ -40,7 +40,7 @@ module internal Report =
         [
             column "NAME" (fun view -> string view.Name)
             column "ENDPOINT" _.EndPoint
-            column "STATUS" _.Status
+            column "STATUS" (fun view -> if view.IsRemoved then "removed" else view.Status)
             column "LAST CHANGE" changed
             if width >= 120 then
                 column "GENERATION" (fun view -> string view.Generation)
@@ -68,6 +68,11 @@ module internal Report =
         | Some column -> Values.named option orders column
         | None -> ownFirst
 
+    /// Whether a member has each of these tags with that value.
+    let hasTags (wanted: Map<string, string>) (view: MemberView) : bool =
+        wanted
+        |> Map.forall (fun key value -> view.Tags.ContainsKey key && view.Tags[key] = value)
+
     /// The members with these tags, sorted; each with the JSON that it was read from.
     let choose
         (order: MemberView -> string)
@@ -75,9 +80,7 @@ module internal Report =
         (members: (MemberView * JsonElement) seq)
         : (MemberView * JsonElement) list =
         members
-        |> Seq.filter (fun (view, _) ->
-            wanted
-            |> Map.forall (fun key value -> view.Tags.ContainsKey key && view.Tags[key] = value))
+        |> Seq.filter (fst >> hasTags wanted)
         |> Seq.sortBy (fun (view, _) -> TextTable.sortKey (order view), TextTable.sortKey view.EndPoint)
         |> List.ofSeq
 

@@ -111,14 +111,20 @@ module PageText =
         let columns = columnsOf table
 
         let cellOf (row: JsonElement) (column: JsonElement) =
+            let isCut = PageField.text "kind" column = "detail" && PageField.isTrue "isCut" row
+
             PageField.tryFind (PageField.text "field" column) row
             |> Option.map (cell (PageField.text "kind" column))
+            |> Option.map (fun text -> if isCut then text + "…" else text)
             |> Option.defaultValue ""
 
         TextTable.align (List.map headOf columns :: [ for row in rows -> List.map (cellOf row) columns ])
 
     let private sentence (text: string) : string list =
-        if text = "" then [] else Prose.wrapIn (Prose.width ()) 2 (Printable.text text)
+        if text = "" then
+            []
+        else
+            Prose.wrapIn (Prose.width ()) 2 (Printable.text (text.ReplaceLineEndings " "))
 
     let private explanations (table: JsonElement) : string list =
         let lines =

@@ -85,7 +85,7 @@ type CheckedReplay(path: string, last: int64 option) =
             Fail.usage
                 $"{path} cannot be read ({error.Message.TrimEnd '.'}); type the name of a recording that exists"
 
-    let name = Path.GetFileName path |> Option.ofObj |> Option.defaultValue path
+    let name = Path.GetFileName path
 
     let reader = new RecordingReader<NodeIdentity>(source, NodeIdentityCodec.Instance, name)
 

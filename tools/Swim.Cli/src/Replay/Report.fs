@@ -54,6 +54,7 @@ module Report =
                 if lines.Length > MostShown then
                     $"  and {lines.Length - MostShown} more"
         ]
+        |> List.map Printable.text
 
     let private listed (what: string) (lines: seq<string>) = listedWith (fun _ -> []) id what lines
 

@@ -62,6 +62,7 @@ module Timeline =
             for line in replayed.Evidence do
                 $"    !   {line}"
         ]
+        |> List.map Printable.text
 
     /// The view of the member after an entry, in lines.
     let view (replayed: ReplayedEntry) : string list =

@@ -80,7 +80,7 @@ module Options =
         let isDrawn = [ ".svg"; ".png" ] |> List.exists (hasExtension path)
 
         if not isDrawn then
-            let instead = Values.typedPath (nonNull (Path.ChangeExtension(text, ".svg")))
+            let instead = Values.typedPath (Path.ChangeExtension(text, ".svg"))
             Fail.usage $"--plot draws SVG or PNG, by the extension of the file; type --plot {instead}"
 
         path

@@ -14,6 +14,8 @@ type MemberRow =
         Tags: string
         /// alive, suspect, down or left.
         Status: string
+        /// Whether its status is left because an operator has removed it.
+        IsRemoved: bool
         /// Since when it has this status, by the clock of the agent.
         Since: DateTimeOffset
         /// How long the latest probe of it took, in milliseconds; none if nothing answered, or if none is known.
@@ -72,6 +74,7 @@ module ClusterView =
             Name = string view.Name
             Tags = tags view
             Status = view.Status
+            IsRemoved = view.IsRemoved
             Since =
                 match before with
                 | Some before when before.Status = view.Status -> before.Since

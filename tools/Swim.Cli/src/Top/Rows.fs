@@ -66,7 +66,7 @@ module Rows =
         :: [
             for row in rows do
                 [
-                    row.Status
+                    (if row.IsRemoved then "removed" else row.Status)
                     duration (view.Time - row.Since)
                     row.Name
                     row.EndPoint

@@ -14,6 +14,10 @@ type KnownMember =
         EndPoint: IPEndPoint
         Name: string
         Status: string
+        /// Whether its status is left because an operator has removed it.
+        IsRemoved: bool
+        /// Whether it is the member of the agent that was asked.
+        IsSelf: bool
         ChangedAt: DateTimeOffset
     }
 
@@ -28,6 +32,8 @@ module KnownMember =
                     EndPoint = IPEndPoint.Parse view.EndPoint
                     Name = string view.Name
                     Status = view.Status
+                    IsRemoved = view.IsRemoved
+                    IsSelf = view.IsSelf
                     ChangedAt = DateTimeOffset view.ChangedAt
                 }
         ]
@@ -44,6 +50,10 @@ module KnownMember =
             | [||] when not agents.IsEmpty -> return answers[0]
             | known -> return Ok(List.concat known)
         }
+
+    /// The members of the agents that have answered.
+    let asked (members: KnownMember list) : KnownMember list =
+        members |> List.filter _.IsSelf |> List.distinctBy _.EndPoint
 
     let private listed (agents: string list) : string =
         $"swim members --agent {agents.Head} lists those that there are"

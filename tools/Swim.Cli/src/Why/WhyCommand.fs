@@ -80,6 +80,7 @@ module WhyCommand =
     let private explanationAsync
         (agents: string list)
         (recordings: string list)
+        (asking: Task<Result<KnownMember list, string>>)
         (member': IPEndPoint)
         (stop: CancellationToken)
         : Task<WhyView> =
@@ -110,10 +111,18 @@ module WhyCommand =
             let all = List.concat noticed @ List.collect Evidence.ofRecording recordings
             let evidence = Evidence.join all
 
-            // With nothing added to its evidence or taken from it, the explanation of an agent stands.
+            let! known = asking
+            let asked = known |> Result.defaultValue [] |> KnownMember.asked
+            let sources = [ for one in asked -> string one.EndPoint ] @ recordings
+
+            // With nothing added to its evidence or taken from it, the finding of an agent stands.
+            let hasFinding (view: WhyView) = view.Cause <> "none" || view.Hints.Count > 0
+
             match agents, recordings with
-            | [ _ ], [] when evidence.Length = all.Length -> return views.Head
-            | _ -> return Why.ViewOf(SwimExplanation.Of(member', evidence, List.concat hints), [])
+            | [ _ ], [] when evidence.Length = all.Length && hasFinding views.Head -> return views.Head
+            | _ ->
+                return
+                    Why.ViewOf(SwimExplanation.OfSources(member', evidence, List.concat hints, sources), [])
         }
 
     let private explainAsync
@@ -128,7 +137,7 @@ module WhyCommand =
             // Beside the evidence, so that an agent that does not answer is waited for once.
             let asking = KnownMember.allAsync agents stop
             let! member' = KnownMember.findAsync agents asking wanted
-            let! explanation = explanationAsync agents recordings member' stop
+            let! explanation = explanationAsync agents recordings asking member' stop
             let! answered = asking
             let known = Result.defaultValue [] answered
 

@@ -4,9 +4,9 @@ namespace Swim.Host;
 
 /// <summary>
 /// R17.7: moves a member from <see cref="LifeStage.Fetching"/> to <see cref="LifeStage.Ready"/>, and releases its waiting writes (R16.4). A
-/// <see cref="StateFetch"/> does the work. Writes wait for three probe periods. A member that may lack values stays Fetching while values keep arriving, and
-/// for <c>AloneAfter</c> longer, because an orchestrator stops the old instances once the member is ready. The member does not wait for values that cannot
-/// arrive.
+/// <see cref="StateFetch"/> does the work. Writes wait for three probe periods. A member that may lack values stays Fetching while a ready member may still give
+/// them, because an orchestrator stops the old instances once the member is ready. The member does not wait for values that cannot arrive. A group without a
+/// ready member stays Fetching while it waits for admission (R17.12).
 /// </summary>
 /// <param name="createFetch">Creates a fetch. Its argument says whether the member has been ready before.</param>
 internal sealed class JoinHandover(
@@ -25,9 +25,13 @@ internal sealed class JoinHandover(
     // The interval at which the fetch is polled, because no event reports that the core has given up a sync.
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
 
+    // How long a fetch may stall if no active member is ready, unless the user has set AloneAfter. After that time, a fetch that continues is logged.
+    private static readonly TimeSpan MaxStall = TimeSpan.FromSeconds(30);
+
     private StateFetch? _fetch;
     private volatile bool _awaitsSync;
     private bool _wasReady;
+    private bool _hasWarned;
     private long _beganAt;
     private HandoverTime _readyAt;
 
@@ -40,9 +44,12 @@ internal sealed class JoinHandover(
 
     private TimeSpan Period => member.Options.Config.ProbePeriod;
 
+    private TimeSpan? AloneAfter =>
+        member.Options.AloneAfter == Timeout.InfiniteTimeSpan ? null : member.Options.AloneAfter;
+
     public override void Start()
     {
-        TimeSpan[] limits = [WriteWaitPeriods * Period, MaxWaitForSeed, member.Options.AloneAfter];
+        TimeSpan[] limits = [WriteWaitPeriods * Period, MaxWaitForSeed, AloneAfter ?? MaxWaitForSeed];
         DueAt = member.Life.Now.HoldsWrites ? member.Clock.After(limits.Min()) : MemberClock.Never;
     }
 
@@ -50,6 +57,11 @@ internal sealed class JoinHandover(
     public override void LifeChanged(Life before, Life after)
     {
         _wasReady |= before.Stage == LifeStage.Ready;
+
+        if (after.Admission != before.Admission)
+        {
+            _fetch?.NoteAdmission();
+        }
 
         if (after.IsFetching && !before.IsFetching)
         {
@@ -110,10 +122,10 @@ internal sealed class JoinHandover(
             doubt.End();
             End(missing: null);
         }
-        else if (fetch.TryComplete())
+        else if (fetch.TryComplete() && !AwaitsAdmission(fetch))
         {
             doubt.End();
-            End(fetch.DescribeMissing(hasGivenUp: false));
+            Complete(fetch, hasGivenUp: false);
         }
         else if (waited < WriteWaitPeriods * Period)
         {
@@ -128,9 +140,15 @@ internal sealed class JoinHandover(
     /// <summary>Ends a stalled fetch, unless values may still arrive. A long <c>AloneAfter</c> does not prolong the wait for exhausted sources.</summary>
     private void WaitLongerOrGiveUp(StateFetch fetch)
     {
-        var waits = fetch.StalledFor < Period;
+        if (AwaitsAdmission(fetch))
+        {
+            fetch.NoteProgress();
+        }
 
-        if (!waits && fetch.MayLackValues && fetch.StalledFor < member.Options.AloneAfter)
+        var waits = fetch.StalledFor < Period;
+        var limit = AloneAfter ?? (fetch.Sources.Ready.Any() ? TimeSpan.MaxValue : MaxStall);
+
+        if (!waits && fetch.MayLackValues && fetch.StalledFor < limit)
         {
             var areExhausted = fetch.AreSourcesExhausted();
             fetch.Sources.CheckPorts(areExhausted ? fetch.Sources.Former : []);
@@ -139,19 +157,42 @@ internal sealed class JoinHandover(
 
         if (waits)
         {
+            WarnIfStalled(fetch);
             DueAt = member.Clock.After(Pace);
             member.Life.ReleaseWrites();
         }
         else
         {
-            End(fetch.DescribeMissing(hasGivenUp: true));
+            Complete(fetch, hasGivenUp: true);
+        }
+    }
+
+    private bool AwaitsAdmission(StateFetch fetch) =>
+        member.Life.Now.Admission == Admission.Waiting && !fetch.Sources.HasMetReady;
+
+    private void WarnIfStalled(StateFetch fetch)
+    {
+        if (!_hasWarned && fetch.StalledFor >= MaxStall)
+        {
+            _hasWarned = true;
+            Log.JoinStalled(member.Logger, fetch.DescribeMissing(hasGivenUp: true));
+        }
+    }
+
+    private void Complete(StateFetch fetch, bool hasGivenUp)
+    {
+        End(fetch.DescribeMissing(hasGivenUp));
+
+        if (fetch.Sources.HasMetReady)
+        {
+            member.Notice(new Finding.Fetched(IsComplete: !fetch.LacksItems));
         }
     }
 
     private void Begin()
     {
         _fetch = createFetch(_wasReady);
-        _awaitsSync = true;
+        (_awaitsSync, _hasWarned) = (true, false);
         _beganAt = member.Clock.Now;
         doubt.Begin();
         DueAt = 0;

@@ -7,12 +7,6 @@ internal enum NewClusterVerdict
 
     /// <summary>A member that is no longer active may still bring items.</summary>
     AwaitsFormerSources,
-
-    /// <summary>The member waits, because a silent seed may be a ready member that is paused.</summary>
-    AwaitsSeeds,
-
-    /// <summary>The member is first. It waits no longer for silent seeds, because those seeds may not exist yet.</summary>
-    FirstDespiteSeeds,
     First,
 }
 
@@ -25,30 +19,22 @@ internal sealed class NewClusterRule(HostedMember member, StateSources sources, 
         this switch
         {
             { KnowsReadyMember: true } or { IsOldestOtherFetching: false } => NewClusterVerdict.NotFirst,
-            { HasHandover: false, IsOldest: false } => NewClusterVerdict.NotFirst,
+            { HasHandover: false } and ({ IsOldest: false } or { AwaitsAdmission: true }) =>
+                NewClusterVerdict.NotFirst,
             { HasWaitedForAnswers: false, HaveAllAnswered: false } => NewClusterVerdict.NotFirst,
             { HasFormerSources: true } => NewClusterVerdict.AwaitsFormerSources,
-            { HasHandover: true } or { SilentSeeds: [] } => NewClusterVerdict.First,
-            { HasWaitedForSeeds: false } => NewClusterVerdict.AwaitsSeeds,
-            _ => NewClusterVerdict.FirstDespiteSeeds,
+            _ => NewClusterVerdict.First,
         };
-
-    /// <summary>The seeds that have not answered, and whose ports were not found closed.</summary>
-    public List<NodeIdentity> SilentSeeds => [.. member.Seeds.Others.Where(IsSilent)];
 
     private bool KnowsReadyMember => sources.Ready.Any();
     private bool IsOldestOtherFetching => sources.FindOldest() is { } oldest && sources.IsFetching(oldest);
     private bool IsOldest => sources.FindOldest() is { } oldest && member.Identity.IsOlderThan(oldest);
     private bool HasHandover => sources.HasHandover;
     private bool HasFormerSources => sources.Former.Any();
+    private bool AwaitsAdmission => member.Life.Now.Admission == Admission.Waiting;
 
     // A seed or a member that has not answered yet may be ready, even if its clock makes it look younger.
     private bool HasWaitedForAnswers => waited >= member.Options.Config.ProbeRtt / 2;
     private bool HaveAllAnswered =>
         member.Seeds.IsComplete && member.Seeds.Others.All(member.IsActive) && sources.AreAllFetching;
-    private bool HasWaitedForSeeds =>
-        waited >= JoinHandover.WriteWaitPeriods * member.Options.Config.ProbePeriod;
-
-    private bool IsSilent(NodeIdentity seed) =>
-        member.Networks.Allows(seed) && member.Seeds.MayHideMember(seed) && !sources.HasEnded(seed);
 }

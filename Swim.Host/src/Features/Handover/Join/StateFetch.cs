@@ -43,9 +43,6 @@ internal sealed class StateFetch(
     private bool _hasSyncThatCounts;
     private bool _hadItemsOfReady;
 
-    // A seed that was still silent when this member concluded that the cluster is new.
-    private NodeIdentity? _silentSeed;
-
     public StateSources Sources { get; } = new(member, sender, clock, missing, wasReady);
 
     /// <summary>How long nothing has arrived that the fetch needs.</summary>
@@ -53,6 +50,9 @@ internal sealed class StateFetch(
 
     /// <summary>Whether values may be missing, and not only tags or ages.</summary>
     public bool MayLackValues => missing.HasValues || AwaitsSync;
+
+    /// <summary>Whether an item is known to exist, and has not arrived.</summary>
+    public bool LacksItems => missing.Any;
 
     /// <summary>Whether even short values may be missing.</summary>
     public bool AwaitsSync => !(_hasSyncThatCounts || _hadItemsOfReady);
@@ -126,6 +126,15 @@ internal sealed class StateFetch(
         if (missing.Remove(item) || (isOlder && !_hasSyncThatCounts))
         {
             NoteProgress();
+        }
+    }
+
+    /// <summary>R17.12: forgets a sync with a peer that was fetching, because the member that has admitted this one may know a cluster by now.</summary>
+    public void NoteAdmission()
+    {
+        if (!_hasSyncThatCounts && _latest is { IsComplete: true } sync && Sources.IsFetching(sync.Peer))
+        {
+            _latest = null;
         }
     }
 
@@ -214,17 +223,12 @@ internal sealed class StateFetch(
     public string? DescribeMissing(bool hasGivenUp)
     {
         var mayLackAny = AwaitsSync && !Sources.HasHandover && (hasGivenUp || Sources.HasLostItems);
-        return (missing.Describe(), mayLackAny, _silentSeed) switch
-        {
-            ({ } known, _, _) => known,
-            (_, true, _) => "No sync with a ready member has completed, so any value may be missing",
-            (_, _, { } seed) =>
-                $"All members that have answered are new, and the silent seed {seed.EndPoint} may have values",
-            _ => null,
-        };
+        return missing.Describe()
+            ?? (mayLackAny ? "No sync with a ready member has completed, so any value may be missing" : null);
     }
 
-    private void NoteProgress() => _advancedAt = member.Clock.Now;
+    /// <summary>Restarts <see cref="StalledFor"/>.</summary>
+    public void NoteProgress() => _advancedAt = member.Clock.Now;
 
     /// <summary>Decides whether the latest sync counts, and checks the ports of the processes for which that decision waits.</summary>
     private void JudgeSync(FollowedSync sync)
@@ -236,18 +240,9 @@ internal sealed class StateFetch(
             return;
         }
 
-        var rule = new NewClusterRule(member, Sources, clock.GetElapsedTime(_beganAt));
-        var verdict = rule.Verdict;
-        _hasSyncThatCounts = verdict is NewClusterVerdict.First or NewClusterVerdict.FirstDespiteSeeds;
-        _silentSeed = verdict == NewClusterVerdict.FirstDespiteSeeds ? rule.SilentSeeds[0] : null;
-        Sources.CheckPorts(
-            verdict switch
-            {
-                NewClusterVerdict.AwaitsFormerSources => Sources.Former,
-                NewClusterVerdict.AwaitsSeeds or NewClusterVerdict.FirstDespiteSeeds => rule.SilentSeeds,
-                _ => [],
-            }
-        );
+        var verdict = new NewClusterRule(member, Sources, clock.GetElapsedTime(_beganAt)).Verdict;
+        _hasSyncThatCounts = verdict == NewClusterVerdict.First;
+        Sources.CheckPorts(verdict == NewClusterVerdict.AwaitsFormerSources ? Sources.Former : []);
     }
 
     private bool TryCompareAges()

@@ -56,6 +56,9 @@ internal sealed class StateSources(
     /// <summary>Whether a member that was ready has left, and has handed all its items to this one.</summary>
     public bool HasHandover => _leavers.ContainsValue(LeaverProgress.HasHandedOver);
 
+    /// <summary>Whether a ready member has answered, or has handed its items over. Such a member does not wait for admission.</summary>
+    public bool HasMetReady => _ready.Count > 0 || HasHandover;
+
     /// <summary>Whether this member has exactly the items that a ready member had when it answered.</summary>
     public bool HasItemsOfReady => _ready.Values.Any(one => one.Digest == member.Snapshot.Data.Digest);
 

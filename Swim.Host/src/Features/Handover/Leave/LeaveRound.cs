@@ -23,7 +23,8 @@ internal sealed class LeaveRound
     private readonly HandoverSender _sender;
     private readonly RecentLeaves _leaves;
     private readonly MemberRecord<NodeIdentity>[] _records;
-    private readonly UnknownPeerSearch _unknownPeers;
+    private UnknownPeerSearch _unknownPeers;
+    private bool _wasSearchOver;
 
     /// <param name="records">The records of other members that the successor needs.</param>
     public LeaveRound(
@@ -242,7 +243,16 @@ internal sealed class LeaveRound
     /// <summary>Advances the search while no transfer advances, and returns the next state.</summary>
     private RoundState ContinueSearch()
     {
-        var next = IsSearchOver ? Conclusion : AskKnownMembers();
+        var isOver = IsSearchOver;
+
+        // A known member may have let a newcomer in before it went, so an earlier search for unknown peers does not show that this member is the last.
+        if (isOver && !_wasSearchOver)
+        {
+            _unknownPeers = _departure.CreateUnknownPeerSearch(_leaves.Latest, _search);
+        }
+
+        _wasSearchOver = isOver;
+        var next = isOver ? Conclusion : AskKnownMembers();
 
         if (next == RoundState.SearchingUnknownPeers)
         {

@@ -4,7 +4,8 @@ namespace Swim.Caching;
 
 /// <summary>
 /// R21.3: tracks the absent instances, which may still be running and removing entries although their removals no longer arrive. An absent instance is silent
-/// if it has not left, and is written off once the cache stops waiting for it. A strict member writes off no instance by time alone.
+/// if it has not left, and is written off once the cache stops waiting for it. Time alone writes off no instance, unless the options set a
+/// <see cref="ClusterCacheOptions.MaxPartitionTime"/>.
 /// </summary>
 /// <param name="effects">Has the clock.</param>
 /// <param name="options">The options of the cache.</param>
@@ -24,6 +25,12 @@ internal sealed class Absences(
 
     // R25.3: how long a strict member waits for an instance whose witness row has expired. The witness deletes a row after an hour, so this must be less.
     private static readonly TimeSpan StrictTime = TimeSpan.FromMinutes(30);
+
+    // Gossip may not yet have told of an instance that another has reported as absent, so an unknown instance is awaited for this long too.
+    private static readonly TimeSpan LeastSilence = TimeSpan.FromMinutes(2);
+
+    // By then, evidence that existed from the start of an absence has ended that absence.
+    private static readonly TimeSpan EvidenceDeadline = TimeSpan.FromMinutes(3);
 
     private readonly Dictionary<NodeIdentity, Absence> _absent = [];
 
@@ -46,15 +53,22 @@ internal sealed class Absences(
 
     public IEnumerable<NodeIdentity> Instances => _absent.Keys;
 
-    /// <summary>R25.3: the processes for which a strict member waits until an operator removes them.</summary>
+    /// <summary>The silent processes for which this instance waits until an operator removes them, because it accepts no evidence or has got none.</summary>
     public NodeIdentity[] AwaitingRemoval =>
-        ends.IsStrict ? [.. Instances.Where(IsSilent).OrderBy(one => one.Generation)] : [];
+        [
+            .. Silent()
+                .Where(one => ends.IsStrict || (WaitsForEvidence && one.Item2 >= EvidenceDeadline))
+                .Select(one => one.Item1)
+                .OrderBy(one => one.Generation),
+        ];
 
     /// <summary>
     /// Whether absent instances are waited for at all. If not, the witness is not asked for returns, because each new absence would end at once and clear the
     /// memory in every step.
     /// </summary>
     private bool Waits => ends.IsStrict || options.MaxPartitionTime != TimeSpan.Zero;
+
+    private bool WaitsForEvidence => options.MaxPartitionTime == TimeSpan.MaxValue;
 
     /// <summary>The monotonic time, because a jump of the time of day must not end an absence early.</summary>
     private long Now => effects.Now.Ticks;
@@ -141,7 +155,7 @@ internal sealed class Absences(
             {
                 var isBack = IsBack(instance, snapshot) || (absence.SeemsEnded && ends.BelievesEnd(instance));
 
-                if (isBack || ends.IsRemoved(instance) || IsOver(absence, isMinority, cover))
+                if (isBack || ends.IsRemoved(instance) || IsOver(instance, absence, isMinority, cover))
                 {
                     _absent.Remove(instance);
                     ended(instance);
@@ -200,7 +214,7 @@ internal sealed class Absences(
         && standing != Standing.Left
         && !(absence.IsReported && standing == Standing.Unknown);
 
-    private bool IsOver(Absence absence, bool isMinority, WitnessCover cover)
+    private bool IsOver(NodeIdentity instance, Absence absence, bool isMinority, WitnessCover cover)
     {
         var silence = TimeSpan.FromTicks(Now - Math.Max(absence.Since, _runningAt));
 
@@ -215,9 +229,30 @@ internal sealed class Absences(
             return cover.QuietUntil is not null && silence >= StrictTime;
         }
 
+        if (WaitsForEvidence)
+        {
+            return IsLost(instance, silence);
+        }
+
         return !isMinority
             && options.MaxPartitionTime != Timeout.InfiniteTimeSpan
             && silence >= options.MaxPartitionTime;
+    }
+
+    /// <summary>
+    /// R22.17: whether evidence shows that an instance has ended, has left after all, or is forgotten. A seed that this instance has never met may be a successor,
+    /// whose removals do not arrive either.
+    /// </summary>
+    private bool IsLost(NodeIdentity instance, TimeSpan silence)
+    {
+        var view = effects.View;
+        ends.Inquire(instance);
+        return silence >= LeastSilence
+            && (
+                ends.IsLost(instance, view)
+                || view.Snapshot!.StandingOf(instance) is Standing.Left or Standing.Unknown
+            )
+            && view.Seeds.FindUnmet(view.Snapshot!, isStrict: false) is [];
     }
 
     private void NoteTakenForEnded(NodeIdentity instance)

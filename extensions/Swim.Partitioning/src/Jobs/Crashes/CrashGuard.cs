@@ -32,6 +32,9 @@ internal sealed class CrashGuard(
     // The time from which the wait after the last crash counts; null once the next attempt has begun.
     private AwakeTime? _crashedAt;
 
+    // How long the attempt before the last crash has run.
+    private TimeSpan _ranFor;
+
     private enum Stage
     {
         Closed,
@@ -66,7 +69,7 @@ internal sealed class CrashGuard(
         var wait =
             !_streak.IsReplacedAmong(lease.Supporters) ? waits.Longest(_streak.Count)
             : _isExempt ? TimeSpan.Zero
-            : waits.Shortest(_streak.Count);
+            : waits.Shortest(_streak.Count, _ranFor);
         return Until(_crashedAt + wait.Ticks);
     }
 
@@ -161,13 +164,17 @@ internal sealed class CrashGuard(
         var progress = lease.Progress;
         var found = progress?.Crashes ?? CrashRecord.None;
         var hasCrashed = found.IsOpen && progress!.Number < number;
-        (_streak, _isExempt, _crashedAt) = (CrashStreak.None, found.IsExempt, null);
+        (_streak, _isExempt, _crashedAt, _ranFor) = (CrashStreak.None, found.IsExempt, null, default);
 
         if (hasCrashed)
         {
             var lost = waits.IsScheduled ? progress!.Run?.Member : lease.LostHolder;
             _streak = CrashStreak.Of(found, CountSurvivors(progress!.Number)).WithCrashOf(lost);
             _crashedAt = Now + -lease.ExpiryWait.Ticks;
+
+            // The time is never negative, although OpenedAt comes from another member's clock.
+            var ranFor = effects.Now.TimeOfDay - lease.ExpiryWait - found.OpenedAt;
+            _ranFor = ranFor > TimeSpan.Zero ? ranFor.Value : default;
             Report();
 
             if (_streak.Count >= CrashWaits.FirstDelayedCount && !_isExempt)
@@ -228,6 +235,10 @@ internal sealed class CrashGuard(
             {
                 RetryAt = effects.Now.TimeOfDay + UntilLatestRetry(),
                 IsExempt = _isExempt,
+                OpenedAt =
+                    _stage != Stage.Closed && _streak.Count > 0
+                        ? effects.Now.TimeOfDay.AddTicks(_since - Now)
+                        : null,
             }
         );
 

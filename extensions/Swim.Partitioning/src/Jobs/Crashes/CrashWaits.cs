@@ -15,6 +15,9 @@ internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled, bool isE
     // Kubernetes delays the restart of a container by up to five minutes, and forgets its crashes after ten.
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
 
+    // Attempts that last this long are no rapid loop. Otherwise the backoff would outgrow them, and pause healthy work whose instances are killed in turn.
+    private static readonly TimeSpan LongAttempt = TimeSpan.FromMinutes(2);
+
     /// <summary>The base of the backoff, which doubles with each crash.</summary>
     public TimeSpan Unit { get; } = TimeSpan.FromTicks(Math.Max(lease.Times.SettleTime, ShortestUnit.Ticks));
 
@@ -23,10 +26,11 @@ internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled, bool isE
     /// <summary>The wait while the lost instances have not been replaced.</summary>
     public TimeSpan Longest(int crashes) => After(crashes, FirstDelayedCount);
 
-    /// <summary>The wait if the lost instances have been replaced.</summary>
-    public TimeSpan Shortest(int crashes) => After(crashes, FirstAlwaysDelayedCount);
+    /// <summary>The wait if the lost instances have been replaced. That wait only slows a loop down, which the running time of the last attempt does too.</summary>
+    public TimeSpan Shortest(int crashes, TimeSpan ranFor = default) =>
+        ranFor < LongAttempt ? After(crashes, FirstAlwaysDelayedCount, ranFor) : TimeSpan.Zero;
 
-    private TimeSpan After(int crashes, int firstDelayed)
+    private TimeSpan After(int crashes, int firstDelayed, TimeSpan ranFor = default)
     {
         if (!isEnabled || crashes < firstDelayed)
         {
@@ -37,7 +41,7 @@ internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled, bool isE
             Unit.TotalSeconds * Math.Pow(2, crashes - firstDelayed + 1),
             LongestWait.TotalSeconds
         );
-        return TimeSpan.FromSeconds(doubled * (1 + JitterOf(crashes)));
+        return TimeSpan.FromSeconds(Math.Max(doubled - ranFor.TotalSeconds, 0) * (1 + JitterOf(crashes)));
     }
 
     /// <summary>
@@ -46,7 +50,7 @@ internal sealed class CrashWaits(LeaseSettings lease, bool isScheduled, bool isE
     /// </summary>
     private double JitterOf(int crashes)
     {
-        var hash = Convert.ToUInt64(JobIdentity.HashOf($"{lease.Id.Name}/{crashes}"), 16);
+        var hash = NameHash.Of($"{lease.Id.Name}/{crashes}");
         var share = hash / (double)ulong.MaxValue;
         return isScheduled ? share / 8 : (1 + (3 * share)) / 8;
     }

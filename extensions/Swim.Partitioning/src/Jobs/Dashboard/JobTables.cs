@@ -152,7 +152,9 @@ internal static class JobTables
             return
                 report is { Schedule: { } text, TimeZone: { } id }
                 && TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone)
-                ? JobSchedule.Parse(text.Replace("every ", "", StringComparison.Ordinal)).NextAfter(now, zone)
+                ? JobSchedule
+                    .Parse(text.Replace("every ", "", StringComparison.Ordinal))
+                    .FindNextAfter(now, zone)
                 : null;
         }
         catch (Exception exception) when (exception is FormatException or ArgumentException)

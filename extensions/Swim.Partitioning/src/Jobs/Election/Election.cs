@@ -8,21 +8,25 @@ namespace Swim.Partitioning;
 /// </summary>
 internal abstract record Election
 {
-    /// <param name="tag">The tag of the job; null if it has none.</param>
     /// <param name="hasLease">Whether the job has a lease at this member.</param>
     /// <param name="view">What the member knows.</param>
-    public static Election Of(JobIdentity job, string? tag, bool hasLease, JobView view)
+    public static Election Of(JobIdentity job, ClusterJobOptions options, bool hasLease, JobView view)
     {
         var snapshot = view.Snapshot;
         var own = snapshot.GetMetadata(snapshot.Identity);
         var election = OfAnnouncement(job, hasLease, own, view);
-        var lacksTag = tag is not null && !own.Tags.ContainsKey(tag);
+        var lacksTag = options.Tag is { } tag && !own.Tags.ContainsKey(tag);
 
         if (election is ByAge && lacksTag)
         {
             return new None(
                 "It has RunOnEachSide, and this member has too many jobs with a Schedule for a tag of each"
             );
+        }
+
+        if (election is ByLease && FindForeignUser(job, options.Filter, snapshot) is { } foreign)
+        {
+            return foreign;
         }
 
         var lacksName = !own.Offer.Subscriptions.ContainsKey(job.LeaseName);
@@ -36,6 +40,37 @@ internal abstract record Election
         }
 
         return election;
+    }
+
+    /// <summary>
+    /// R22.18: the oldest member with a mark for a lease decides whose lease it is. While a member without an origin competes too, the lease stays shared.
+    /// </summary>
+    private static Foreign? FindForeignUser(
+        JobIdentity job,
+        MemberFilter filter,
+        SwimSnapshot<NodeIdentity> snapshot
+    )
+    {
+        var own = snapshot.GetMetadata(snapshot.Identity);
+
+        if (job.MarkAt(own) is null)
+        {
+            return null;
+        }
+
+        var oldest = snapshot
+            .ByAge()
+            .First(member =>
+                member == snapshot.Identity
+                || job.MarkAt(snapshot.GetMetadata(member))?.Lease == job.LeaseId.Kind
+            );
+        var isForeign =
+            job.IsSameAt(own, snapshot.GetMetadata(oldest)) == false
+            && !snapshot
+                .Members.Select(member => snapshot.GetMetadata(member.Identity))
+                .Any(other => Origin.Of(other) is null && filter.Matches(other) && job.MayRunAt(other));
+
+        return isForeign ? new Foreign(oldest) : null;
     }
 
     private static Election OfAnnouncement(JobIdentity job, bool hasLease, MemberMetadata own, JobView view)
@@ -58,6 +93,9 @@ internal abstract record Election
 
     /// <summary>R22.12: another member that has the job cannot see that this member has it too, so the job is left to that member.</summary>
     public sealed record Unseen(NodeIdentity By) : Election;
+
+    /// <summary>R22.18: another application uses the lease for a different job, so this member waits for a lease of its own.</summary>
+    public sealed record Foreign(NodeIdentity User) : Election;
 
     /// <summary>The others cannot know that this member has the job, so it must not run it.</summary>
     public sealed record None(string Obstacle) : Election;

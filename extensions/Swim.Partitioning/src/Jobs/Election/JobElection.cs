@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -10,13 +9,11 @@ internal sealed class JobElection(
     JobIdentity job,
     ClusterJobOptions options,
     Lease? ownLease,
-    IJobEffects effects,
-    ILogger logger
+    IJobEffects effects
 )
 {
     private readonly MemberChoice _choice = new(options.FilterWithoutTag());
     private Election? _election;
-    private bool _isStuck;
     private bool _hasNamesake;
 
     /// <summary>The lease while it decides who holds the job; otherwise null.</summary>
@@ -26,6 +23,9 @@ internal sealed class JobElection(
 
     /// <summary>The number of members that may run the job.</summary>
     public int Candidates { get; private set; }
+
+    /// <summary>Whether the job may be running nowhere, and needs an operator or a repair of the network.</summary>
+    public bool IsStuck { get; private set; }
 
     /// <summary>The latest reason why the job does not run at this member.</summary>
     public string? Reason
@@ -43,7 +43,7 @@ internal sealed class JobElection(
     }
 
     /// <summary>The name of the job in the keys of its states.</summary>
-    public string KeyName => _hasNamesake ? job.OwnKeyName : JobIdentity.KeyNameOf(job.Name);
+    public string KeyName { get; private set; } = JobIdentity.KeyNameOf(job.Name);
 
     /// <summary>Makes this member a candidate for the lease.</summary>
     public void Start() => Use(ownLease);
@@ -62,7 +62,8 @@ internal sealed class JobElection(
     /// <param name="tryLoseTurn">Gives up the job, and returns whether no run is under way.</param>
     public bool TryChooseKind(JobView view, Func<bool> tryLoseTurn)
     {
-        var election = Election.Of(job, options.Tag, ownLease is not null, view);
+        ChooseKeyName(view.Snapshot);
+        var election = Election.Of(job, options, ownLease is not null, view);
         var lease = election is Election.ByLease ? ownLease : null;
 
         if (lease != Lease)
@@ -88,6 +89,12 @@ internal sealed class JobElection(
                 $"it is left to {view.Snapshot.Describe(other)}, which cannot know that this member has it too";
             Explain(reason, isStuck: false, isLogged: true);
         }
+        else if (election is Election.Foreign { User: var user })
+        {
+            var reason =
+                $"{view.Snapshot.Describe(user)} has another job of this name, so this member changes to a lease of its own";
+            Explain(reason, isStuck: false, isLogged: false);
+        }
 
         // Wait when the member to which the job was left is no longer active, because that member may still be ending a run.
         if (
@@ -108,27 +115,34 @@ internal sealed class JobElection(
     public long? Update(JobView view, long? number, JobPhase phase)
     {
         var snapshot = view.Snapshot;
+        var own = snapshot.GetMetadata(snapshot.Identity);
         NodeIdentity[] candidates =
         [
             .. _choice
                 .From(snapshot)
                 .Select(member => member.Identity)
-                .Where(member => MayHaveJob(member, snapshot)),
+                .Where(member =>
+                    MayHaveJob(member, snapshot) && job.IsSameAt(own, snapshot.GetMetadata(member)) != false
+                ),
         ];
         Candidates = candidates.Length;
-        NoteNamesakes(candidates, snapshot);
         var oldest = Oldest.Choose(candidates, view, _election!, isRunning: phase == JobPhase.Running);
         var lease = Lease?.Status;
 
+        // A job with a lease waits for admission in that lease, because its MaxPartitionTime may end the wait.
+        var admission =
+            view.Member.IsSeeking || (lease is null && view.Member.Admission == Admission.Waiting)
+                ? LeaseReasons.NotAdmitted(view.Member)
+                : null;
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
-        var lacksMembers = isMember && !view.Member.IsSeeking && candidates.Length < options.MinimumMembers;
+        var lacksMembers = isMember && admission is null && candidates.Length < options.MinimumMembers;
         var isOurs = oldest == snapshot.Identity;
         var reason = candidates.Length switch
         {
             _ when !isMember => "this member has left the cluster, or was declared down",
             _ when view.Member.Misconfiguration is { } why =>
                 $"it may be running at the seeds. {why.TrimEnd('.')}",
-            _ when view.Member.IsSeeking => "this member has not joined the cluster yet",
+            _ when admission is not null => admission.Reason,
             0 => "its Filter chooses no member. Give a member the name or the tags that it asks for",
             var count when lacksMembers =>
                 $"it needs {options.MinimumMembers} members, and this one sees {count}. Start more, or lower its MinimumMembers",
@@ -140,13 +154,12 @@ internal sealed class JobElection(
         };
 
         var mayRun =
-            isOurs
-            && isMember
-            && !lacksMembers
-            && !view.Member.IsSeeking
-            && view.Member.Misconfiguration is null;
+            isOurs && isMember && !lacksMembers && admission is null && view.Member.Misconfiguration is null;
         var isStuck =
-            lacksMembers || view.Member.Misconfiguration is not null || (mayRun && lease?.IsStuck == true);
+            lacksMembers
+            || view.Member.Misconfiguration is not null
+            || (isMember && admission?.IsStuck == true)
+            || (mayRun && lease?.IsStuck == true);
         Explain(
             reason,
             isStuck,
@@ -178,38 +191,37 @@ internal sealed class JobElection(
 
     private void Explain(string reason, bool isStuck, bool isLogged)
     {
-        if (reason != Reason || isStuck != _isStuck)
+        if (reason != Reason || isStuck != IsStuck)
         {
             effects.Hint(SwimHintKind.JobWaits, isStuck ? $"The job {job.Name} waits: {reason}." : null);
 
-            if (isStuck ? !_isStuck : isLogged)
+            if (isStuck ? !IsStuck : isLogged)
             {
-                effects.LogWait(reason, isWarning: isStuck);
+                effects.LogWait(reason, isStuck);
             }
         }
 
         Reason = reason;
-        _isStuck = isStuck;
+        IsStuck = isStuck;
     }
 
     /// <summary>
-    /// Detects a different job of the same name at another member, as when two services each have a class of that name. This job then keeps its states under
-    /// its own keys, because it would otherwise mistake the other job's runs for its own.
+    /// R22.18: gives the job its own keys once a member has had a different job of the same name, because this job would otherwise mistake the other job's runs
+    /// for its own. A state under those keys shows that too, while the other application is down.
     /// </summary>
-    private void NoteNamesakes(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot)
+    private void ChooseKeyName(SwimSnapshot<NodeIdentity> snapshot)
     {
-        if (
-            !_hasNamesake
-            && options.Name is not null
-            && candidates.Any(one => job.HasNamesakeAt(snapshot.GetMetadata(one)))
-        )
+        if (options.Name is null)
         {
-            _hasNamesake = true;
-            JobLog.Doubtful(
-                logger,
-                job.Name,
-                "Another member has a different class of this name, so both run. Give each job its own Name, or the same if they are one job"
-            );
+            return;
         }
+
+        var own = snapshot.GetMetadata(snapshot.Identity);
+        _hasNamesake =
+            _hasNamesake
+            || job.HasNamesakeAt(own, own)
+            || snapshot.Members.Any(member => job.HasNamesakeAt(own, snapshot.GetMetadata(member.Identity)))
+            || (job.MarkAt(own) is not null && !JobState.BytesIn(snapshot, job.OwnKeyNameAt(own)).IsEmpty);
+        KeyName = _hasNamesake ? job.OwnKeyNameAt(own) : KeyName;
     }
 }

@@ -55,22 +55,20 @@ internal sealed class JobTurns
         _options = options;
         _effects = effects;
         _logger = logger;
-        _election = new JobElection(job, options, lease, effects, logger);
+        _election = new JobElection(job, options, lease, effects);
         _runs = new JobRuns(job, options, saved, _election, effects, logger);
         _spread =
             options.SpreadOverMembers == true && lease is not null
                 ? new JobSpread(job.LeaseId, options, lease, _runs)
                 : null;
         _election.Start();
-
-        if (options.Schedule?.Doubt is { } doubt)
-        {
-            JobLog.Doubtful(logger, job.Name, doubt);
-        }
     }
 
     /// <summary>Whether it is the turn of this member.</summary>
     public bool IsHolder => _number is not null;
+
+    /// <inheritdoc cref="JobElection.IsStuck"/>
+    public bool IsStuck => _election.IsStuck;
 
     /// <summary>Whether the lease decides the turn.</summary>
     public bool UsesLease => _election.Lease is not null;
@@ -123,7 +121,12 @@ internal sealed class JobTurns
             _effects.Crashes?.OnHolding(number.Value);
         }
 
-        _runs.Read(view);
+        // R22.18: until the metadata of all members has arrived, the shared runs may be those of another application's job.
+        if (IsHolder || !view.Member.AwaitsMetadata)
+        {
+            _runs.Read(view);
+        }
+
         _spread?.Update(view);
         var wait = _number is { } own
             ? (_election.Oldest.YieldsAt - view.Elapsed) ?? BeginRunIfDue(view, own)
@@ -252,6 +255,7 @@ internal sealed class JobTurns
             JobPhase.Done => null,
             JobPhase.Waiting when view.Elapsed < _runs.SettledAt => _runs.SettledAt - view.Elapsed,
             JobPhase.Waiting when oldest.IsBlocked => MaxWait,
+            _ when _options.Schedule is { IsNever: true } => null,
 
             // The last run may be in the state that is still arriving, and a run must not be made up for twice.
             _ when view.Member.AwaitsSync && _options.Schedule is not null => MaxWait,

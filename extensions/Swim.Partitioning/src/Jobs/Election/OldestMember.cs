@@ -114,17 +114,7 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
         return Oldest([.. lost, snapshot.Identity], snapshot) != snapshot.Identity;
     }
 
-    /// <summary>
-    /// Returns the oldest candidate by generation, which is the start time of a process. Of equal candidates the first wins. A newcomer whose clock is behind
-    /// reports a corrected rank.
-    /// </summary>
+    /// <summary>Returns the oldest candidate. Of equal candidates the first wins.</summary>
     private static NodeIdentity Oldest(NodeIdentity[] candidates, SwimSnapshot<NodeIdentity> snapshot) =>
-        candidates.Length == 0
-            ? default
-            : candidates.MinBy(member =>
-                (
-                    Math.Max(member.Generation, snapshot.GetMetadata(member).Traits?.RankedAs ?? 0),
-                    member.Generation
-                )
-            );
+        candidates.Length == 0 ? default : candidates.MinBy(snapshot.RankOf);
 }

@@ -17,13 +17,13 @@ internal sealed class WaitLog(TimeProvider clock)
     private readonly Dictionary<JobIdentity, Cause> _written = [];
 
     /// <summary>Adds a job to the entry for its reason.</summary>
-    public void Add(JobIdentity job, ILogger logger, string reason, bool isWarning)
+    public void Add(JobIdentity job, ILogger logger, string reason, bool isStuck)
     {
-        var cause = new Cause(reason, isWarning);
+        var cause = new Cause(reason, isStuck);
 
         lock (_lock)
         {
-            if (!isWarning && _written.GetValueOrDefault(job) == cause)
+            if (!isStuck && _written.GetValueOrDefault(job) == cause)
             {
                 return;
             }
@@ -40,12 +40,12 @@ internal sealed class WaitLog(TimeProvider clock)
         }
     }
 
-    /// <summary>Removes a job from the pending entry for a reason that no longer holds. A pending warning is still logged.</summary>
+    /// <summary>Removes a job from the pending entry for a reason that no longer holds. A pending error is still logged.</summary>
     public void Withdraw(JobIdentity job, string reason)
     {
         lock (_lock)
         {
-            _entries.GetValueOrDefault(new Cause(reason, IsWarning: false))?.Jobs.Remove(job);
+            _entries.GetValueOrDefault(new Cause(reason, IsStuck: false))?.Jobs.Remove(job);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class WaitLog(TimeProvider clock)
             ? $"{cause.Reason}. The same holds for {jobs.Count - 1} more jobs, such as {others}"
             : cause.Reason;
 
-        Action<ILogger, string, string> write = cause.IsWarning ? JobLog.LacksMembers : JobLog.Waits;
+        Action<ILogger, string, string> write = cause.IsStuck ? JobLog.IsStuck : JobLog.Waits;
 
         foreach (var (job, logger) in isShared ? jobs[..1] : jobs)
         {
@@ -88,7 +88,7 @@ internal sealed class WaitLog(TimeProvider clock)
         }
     }
 
-    private readonly record struct Cause(string Reason, bool IsWarning);
+    private readonly record struct Cause(string Reason, bool IsStuck);
 
     private sealed record Entry(ITimer Timer)
     {

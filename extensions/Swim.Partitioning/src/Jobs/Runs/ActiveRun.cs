@@ -88,7 +88,7 @@ internal sealed class ActiveRun(
         _cancellers.Clear();
     }
 
-    /// <summary>Returns the record of the run that has returned or thrown, and the exception if that counts as a failure.</summary>
+    /// <summary>Returns the record of the run that has ended, and the exception if that counts as a failure.</summary>
     public (JobRunRecord Record, Exception? Failure) End(
         Exception? fault,
         bool wasCancelled,
@@ -98,8 +98,6 @@ internal sealed class ActiveRun(
         var isCancelled = wasCancelled || IsCancelRequested;
         var outcome = fault switch
         {
-            null when _isTimedOut && options.Schedule is null => JobOutcome.TimedOut,
-            null when isCancelled && options.Schedule is null => JobOutcome.Cancelled,
             null => JobOutcome.Succeeded,
             OperationCanceledException when _isTimedOut => JobOutcome.TimedOut,
             OperationCanceledException when isCancelled => JobOutcome.Cancelled,
@@ -124,15 +122,13 @@ internal sealed class ActiveRun(
     public TimeSpan? Watch(JobView view)
     {
         var untilLimit = _isTimedOut ? null : beganAt + options.TimeLimit - view.Elapsed;
-        var next =
-            IsOverdue || Planned is null
-                ? null
-                : options.Schedule?.NextAfter(view.Now - (view.Elapsed - beganAt), options.TimeZone);
 
-        // A run that has begun just before the next time may take as long as any other.
+        // A run may take as long as the gap to the next scheduled time, even if it has begun late. The time of day is not used, because it can jump.
         var untilNext =
-            next is { } time && Planned is { } planned
-                ? Max(time - view.Now, beganAt + (time - planned.ScheduledAt) - view.Elapsed)
+            !IsOverdue && Planned is { ScheduledAt: var scheduledAt }
+                ? beganAt
+                    + (options.Schedule!.NextAfter(scheduledAt, options.TimeZone) - scheduledAt)
+                    - view.Elapsed
                 : (TimeSpan?)null;
 
         if (untilLimit <= TimeSpan.Zero)
@@ -149,8 +145,6 @@ internal sealed class ActiveRun(
         }
 
         return new[] { untilLimit, untilNext }.Where(wait => wait > TimeSpan.Zero).Min();
-
-        static TimeSpan Max(TimeSpan left, TimeSpan right) => left > right ? left : right;
     }
 
     private void Warn(string reason)
@@ -176,6 +170,6 @@ internal sealed class ActiveRun(
             : $"{Describe(failure)} Caused by {Describe(cause!)}";
 
         static string Describe(Exception one) =>
-            $"{one.GetType().Name}: {one.Message[..Math.Min(one.Message.Length, MaxErrorLength)]}";
+            $"{one.GetType().Name}: {PrintableText.Excerpt(one.Message, MaxErrorLength)}";
     }
 }

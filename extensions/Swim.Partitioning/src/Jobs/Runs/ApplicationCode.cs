@@ -31,6 +31,16 @@ internal static class ApplicationCode
         }
     }
 
+    /// <summary>
+    /// R22.6: runs a job, and throws if it returns after its cancellation, because a loop that checks its token returns with work left. A later cancellation,
+    /// as during the disposal of its scope, does not undo its success.
+    /// </summary>
+    public static async Task RunToEndAsync(Func<CancellationToken, Task> job, CancellationToken stop)
+    {
+        await job(stop).ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+    }
+
     /// <summary>Runs the code in a new scope. An exception from the disposal of that scope never replaces one of the code.</summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="notDisposed">Gets the exception of the disposal, and whether the code has succeeded.</param>

@@ -53,7 +53,7 @@ internal sealed class JobCalls(ISwimCluster cluster, MemberJobs jobs, string nam
         if (member == cluster.Identity)
         {
             var answer = new TaskCompletionSource<RunNowReply?>();
-            jobs.Answer(request, answer.SetResult);
+            jobs.Answer(member, request, answer.SetResult);
             return await answer.Task.WaitAsync(stop).ConfigureAwait(false);
         }
 

@@ -48,9 +48,6 @@ public sealed record JobLock(IAsyncDisposable Handle, CancellationToken Lost = d
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, held.Lost);
             either.Token.ThrowIfCancellationRequested();
             await job(either.Token).ConfigureAwait(false);
-
-            // A job may return when it is cancelled, and has then not done its work.
-            held.Lost.ThrowIfCancellationRequested();
         }
         catch (OperationCanceledException exception)
             when (held.Lost.IsCancellationRequested && !stop.IsCancellationRequested)

@@ -90,7 +90,7 @@ public enum JobOutcome
 /// <param name="StartedAt">The start time of the run, by the clock of the member that ran it.</param>
 /// <param name="Duration">The duration of the run, or null if its end is not known.</param>
 /// <param name="Outcome">The result of the run.</param>
-/// <param name="Error">For a run that has failed, the type of its exception and the first 200 characters of the message, and the same of the innermost exception.</param>
+/// <param name="Error">For a run that has failed, the type of its exception and the message on one line, and the same of the innermost exception. A message is cut to 200 characters, and then ends with an ellipsis.</param>
 public sealed record JobRunRecord(
     JobRun Run,
     [property: JsonConverter(typeof(NodeIdentityJsonConverter))] NodeIdentity Member,

@@ -1,37 +1,38 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using System.IO.Hashing;
-using System.Text;
 using Cronos;
 using Swim.Host;
 
 namespace Swim.Partitioning;
 
 /// <summary>
-/// The schedule of a cluster job: a fixed interval or a cron expression. A string and a
+/// The schedule of a cluster job: a fixed interval, a cron expression, or <c>never</c>. A string and a
 /// <see cref="TimeSpan"/> convert to it implicitly.
 /// </summary>
 [TypeConverter(typeof(FromText))]
 public sealed class JobSchedule
 {
+    private const string NeverText = "never";
+
     private readonly CronExpression? _cron;
     private readonly TimeSpan _period;
 
     // The fields of an expression with H, whose times depend on the job; otherwise null.
     private readonly string[]? _hashedFields;
 
-    private JobSchedule(CronExpression cron, string? doubt, string[]? hashedFields)
+    private JobSchedule(CronExpression cron, string[]? hashedFields)
     {
         _cron = cron;
         _hashedFields = hashedFields;
-        Doubt = doubt;
     }
 
     private JobSchedule(TimeSpan period) => _period = period;
 
-    /// <summary>Why the schedule may not mean what its author intends; null if nothing suggests that.</summary>
-    internal string? Doubt { get; }
+    /// <summary>Whether the job is never due, and so runs only on request.</summary>
+    internal bool IsNever => _cron is null && _period == TimeSpan.Zero;
+
+    private static JobSchedule Never { get; } = new(TimeSpan.Zero);
 
     /// <inheritdoc cref="Parse"/>
     [return: NotNullIfNotNull(nameof(text))]
@@ -57,19 +58,24 @@ public sealed class JobSchedule
     }
 
     /// <summary>
-    /// Parses a schedule: an interval such as <c>5m</c>, or a cron expression such as <c>0 3 * * *</c> or
-    /// <c>@daily</c>.
+    /// Parses a schedule: an interval such as <c>5m</c>, a cron expression such as <c>0 3 * * *</c> or
+    /// <c>@daily</c>, or <c>never</c> for a job that runs only on request.
     /// </summary>
     /// <remarks>
     /// In a cron expression, <c>H</c> stands for a value that is chosen by the name of the job. A schedule that no job has
-    /// yet uses a fixed one.
+    /// yet uses a fixed one. A day that does not exist, such as 31 February, means <c>never</c>.
     /// </remarks>
-    /// <param name="text">The text. A cron expression has five fields, or six with the second first.</param>
-    /// <exception cref="FormatException">The text is neither, or is never due; the message says what to write.</exception>
+    /// <param name="text">The text. A cron expression has five fields, six with the second first, or seven with the year <c>*</c> last.</param>
+    /// <exception cref="FormatException">The text is no schedule, or its meaning differs between schedulers. The message says what to write.</exception>
     /// <exception cref="ArgumentException">The period is out of bounds.</exception>
     public static JobSchedule Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
+
+        if (text.AsSpan().Trim().Equals(NeverText, StringComparison.OrdinalIgnoreCase))
+        {
+            return Never;
+        }
 
         // Without a unit, 03:00:00 and 0300 may mean three o'clock; and 1M a month.
         if (text.TrimEnd() is [.., not 'M' and >= 'A'] && DurationText.Read(text) is { } period)
@@ -77,9 +83,12 @@ public sealed class JobSchedule
             return Every(period);
         }
 
-        var fields = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        var fields = CronDialects.Read(
+            text,
+            text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+        );
         var advice =
-            $"Schedule is '{text}'. Write a period such as 5m or 3h, or a cron expression such as '0 3 * * *' for 03:00 each day.";
+            $"Schedule is '{text}'. Write a period such as 5m or 3h, a cron expression such as '0 3 * * *' for 03:00 each day, or 'never'.";
 
         if (fields is not ({ Length: 5 or 6 } or [['@', ..]]))
         {
@@ -91,11 +100,11 @@ public sealed class JobSchedule
             var isHashed = Array.Exists(fields, field => field is ['H' or 'h', ..]);
             var cron = isHashed
                 ? ParseHashed(fields, job: "")
-                : CronExpression.Parse(text.Trim(), FormatOf(fields));
+                : CronExpression.Parse(string.Join(' ', fields), FormatOf(fields));
 
             return cron.GetNextOccurrence(DateTime.UnixEpoch) is null
-                ? throw new FormatException($"{advice} There is no such day.")
-                : new JobSchedule(cron, DoubtOfWeekday(fields), isHashed ? fields : null);
+                ? Never
+                : new JobSchedule(cron, isHashed ? fields : null);
         }
         catch (Exception exception) when (exception is CronFormatException or MissingSeedException)
         {
@@ -103,34 +112,34 @@ public sealed class JobSchedule
         }
     }
 
-    /// <summary>Returns the first scheduled time after the given time.</summary>
+    /// <summary>Returns the first scheduled time after the given time, or <see cref="DateTimeOffset.MaxValue"/> if there is none.</summary>
     /// <param name="time">The time after which to search.</param>
     /// <param name="zone">The time zone. A period counts from midnight of its standard time.</param>
     public DateTimeOffset NextAfter(DateTimeOffset time, TimeZoneInfo zone)
     {
         ArgumentNullException.ThrowIfNull(zone);
 
-        if (_cron is not null)
+        if (_period == TimeSpan.Zero)
         {
-            return _cron.GetNextOccurrence(time, zone) ?? DateTimeOffset.MaxValue;
+            return _cron?.GetNextOccurrence(time, zone) ?? DateTimeOffset.MaxValue;
         }
 
         var elapsed = time - DateTimeOffset.UnixEpoch + zone.BaseUtcOffset;
         return TimeZoneInfo.ConvertTime(time.AddTicks(_period.Ticks - (elapsed.Ticks % _period.Ticks)), zone);
     }
 
-    /// <summary>Returns the cron expression or the interval as text.</summary>
-    public override string ToString() => _cron?.ToString() ?? $"every {_period}";
+    /// <summary>Returns the schedule as text.</summary>
+    public override string ToString() => IsNever ? NeverText : _cron?.ToString() ?? $"every {_period}";
 
     /// <summary>The schedule of a job, in which its name has chosen the value of each H.</summary>
     internal JobSchedule For(string job) =>
-        _hashedFields is null ? this : new(ParseHashed(_hashedFields, job), Doubt, _hashedFields);
+        _hashedFields is null ? this : new(ParseHashed(_hashedFields, job), _hashedFields);
 
     /// <summary>The schedule for a reader, with a period in its largest whole unit. <see cref="ToString"/> is stored, so it cannot change.</summary>
     internal string Describe() =>
         _period switch
         {
-            _ when _cron is not null => ToString(),
+            { Ticks: 0 } => ToString(),
             { Ticks: var ticks } when ticks % TimeSpan.TicksPerDay == 0 =>
                 $"every {ticks / TimeSpan.TicksPerDay}d",
             { Ticks: var ticks } when ticks % TimeSpan.TicksPerHour == 0 =>
@@ -139,6 +148,10 @@ public sealed class JobSchedule
                 $"every {ticks / TimeSpan.TicksPerMinute}m",
             _ => string.Create(CultureInfo.InvariantCulture, $"every {_period.TotalSeconds}s"),
         };
+
+    /// <summary>Returns the first scheduled time after the given time, or null if there is none.</summary>
+    internal DateTimeOffset? FindNextAfter(DateTimeOffset time, TimeZoneInfo zone) =>
+        NextAfter(time, zone) is var next && next < DateTimeOffset.MaxValue ? next : null;
 
     /// <summary>The last time at which the job is due, of those from a first one up to now.</summary>
     internal DateTimeOffset LatestFrom(DateTimeOffset first, DateTimeOffset now, TimeZoneInfo zone)
@@ -174,25 +187,8 @@ public sealed class JobSchedule
         CronExpression.Parse(
             string.Join(' ', fields),
             FormatOf(fields),
-            (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(job)) & int.MaxValue)
+            (int)(NameHash.Of(job) & int.MaxValue)
         );
-
-    /// <summary>
-    /// Returns a warning if a numeric weekday seems to be written for Quartz, where 1 is Sunday and not Monday. A question mark is the sign, because only
-    /// Quartz needs one.
-    /// </summary>
-    private static string? DoubtOfWeekday(string[] fields)
-    {
-        if (fields is not [.., "?", _, [>= '1' and <= '7' and var digit, ..] weekday])
-        {
-            return null;
-        }
-
-        var here = (DayOfWeek)((digit - '0') % 7);
-        var inQuartz = (DayOfWeek)(digit - '1');
-        var name = $"{inQuartz}"[..3].ToUpperInvariant();
-        return $"In its weekday '{weekday}', {digit} is {here}. In Quartz it is {inQuartz}. Write days by their names, such as {name}";
-    }
 
     /// <summary>
     /// Converts a text to a schedule. Without this converter, the configuration binder would skip the schedule, and the job would run at once.

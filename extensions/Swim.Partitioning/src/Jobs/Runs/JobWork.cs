@@ -5,7 +5,7 @@ using Swim.Host;
 namespace Swim.Partitioning;
 
 /// <summary>How the application's code of a run has ended.</summary>
-/// <param name="Fault">The exception that the code has thrown; null if the code has returned.</param>
+/// <param name="Fault">The exception that the code has thrown; null if the code has returned before any cancellation.</param>
 /// <param name="HasLostLease">Whether the lease under which the run began has ended.</param>
 /// <param name="LacksLock">Whether the run could not get or keep the lock of <see cref="ClusterJobOptions.AcquireLock"/>.</param>
 internal readonly record struct RunEnd(Exception? Fault, bool HasLostLease, bool LacksLock);

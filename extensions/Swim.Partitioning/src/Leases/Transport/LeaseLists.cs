@@ -49,6 +49,10 @@ internal sealed class LeaseLists(IExtensionEffects effects, Action changed)
     public bool MayHave(NodeIdentity member, LeaseId lease) =>
         _others.TryGetValue(member, out var other) && other.Leases?.Contains(lease) != false;
 
+    /// <summary>Whether a member has a lease; null while the member's list has not arrived.</summary>
+    public bool? Has(NodeIdentity member, LeaseId lease) =>
+        _others.GetValueOrDefault(member)?.Leases?.Contains(lease);
+
     /// <summary>Whether a silent member is known to have had a lease when it was last heard.</summary>
     public bool Had(NodeIdentity member, LeaseId lease) =>
         _silent.GetValueOrDefault(member)?.Leases?.Contains(lease) == true;

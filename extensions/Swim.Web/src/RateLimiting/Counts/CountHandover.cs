@@ -55,6 +55,9 @@ internal sealed class CountHandover(
     public bool IsSettled =>
         !_hasForeignCounts && roster.Peers.All.All(peer => peer.Seen == Self.Role && peer.AwaitedUntil == 0);
 
+    /// <summary>Whether a report has reached this instance for a key that has moved, and waits for <see cref="Advance"/>.</summary>
+    public bool HasForeignCounts => _hasForeignCounts;
+
     /// <summary>R20.11: an instance can end, or be heard again after it seemed to have ended, without any change of the members.</summary>
     public bool MayBeOutdated => _lacksReceivers || !roster.Peers.Identities.All(IsActive);
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Swim.Host;
@@ -13,16 +14,27 @@ internal sealed record LimitSource(
     UseWarnings Warnings
 )
 {
-    /// <summary>Finds the HTTP request that is being limited; null if the limit is for something else.</summary>
-    public IHttpContextAccessor? Requests { get; init; }
+    /// <summary>Finds the current HTTP request.</summary>
+    public required IHttpContextAccessor Requests { get; init; }
 
-    /// <summary>Whether the synchronous methods of a limiter wait for the owner of its key.</summary>
+    /// <summary>Whether the limit is for incoming requests, so that its decisions affect the current request.</summary>
+    public bool IsForRequests { get; init; }
+
+    /// <summary>Whether the statistics and the attempts of the middleware wait for the owner of a key too.</summary>
     public bool BlocksForOwner { get; init; }
 
     public bool IgnoresCase { get; init; }
 
+    /// <summary>For each count without a key, the one partition that uses it.</summary>
+    public ConcurrentDictionary<LimitKey, KeylessLimiter> KeylessPartitions { get; } = [];
+
     /// <summary>Tells whether the middleware has a <see cref="SinglePassLimiter"/>. If so, every attempt during a request comes from the application.</summary>
     public SinglePassUse? SinglePass { get; init; }
+
+    /// <summary>The HTTP request that is being limited; null if the limit is for something else.</summary>
+    public HttpContext? LimitedRequest => IsForRequests ? Requests.HttpContext : null;
+
+    public bool MayBeAttemptOfMiddleware => SinglePass?.IsSeen != true && Requests.HttpContext is not null;
 }
 
 /// <summary>The <see cref="RateLimiter"/> of one key. Its count and its queue are in the extension, so they outlast this object.</summary>
@@ -79,25 +91,34 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     protected override RateLimitLease AttemptAcquireCore(int permitCount)
     {
         Require(permitCount);
-        var context = source.Requests?.HttpContext;
+        var context = source.LimitedRequest;
 
         if (WasCounted(context))
         {
             return PermitLeases.Granted(options.Rule);
         }
 
-        var request = Block(Begin(permitCount, options.Queue with { Limit = 0 }, source.BlocksForOwner));
+        if (!source.MayBeAttemptOfMiddleware)
+        {
+            return Conclude(Attempt(permitCount, canWait: true), context);
+        }
 
-        if (context is not null && source.SinglePass?.IsSeen != true)
+        // R27.8: the middleware's attempt must not block, and the caller is looked up only if an attempt without a wait fails.
+        var request = Attempt(permitCount, source.BlocksForOwner);
+        var willBeRepeated = request.Result != PermitResult.Granted && Callers.IsMiddleware();
+
+        if (request.Result != PermitResult.Granted && !willBeRepeated && !request.CanWait)
+        {
+            request = Attempt(permitCount, canWait: true);
+        }
+
+        if (context is not null)
         {
             RequestAttempts.Of(context).Note(request);
         }
 
         // The middleware repeats a failed attempt, so only the repetition may affect the statistics and the response.
-        var isFinal =
-            request.Result == PermitResult.Granted
-            || (request.Result == PermitResult.Refused && context is null);
-        return isFinal ? Conclude(request, context) : LeaseOf(request);
+        return willBeRepeated ? LeaseOf(request) : Conclude(request, context);
     }
 
     protected override ValueTask<RateLimitLease> AcquireAsyncCore(
@@ -106,7 +127,7 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     )
     {
         Require(permitCount);
-        var context = source.Requests?.HttpContext;
+        var context = source.LimitedRequest;
 
         if (WasCounted(context) || IsRepetitionOfGrant(context, permitCount))
         {
@@ -146,6 +167,9 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
     /// <summary>Begins a request. Returns the request, and a task that completes with it; the task is null if the request already has its result.</summary>
     private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait) =>
         RateLimitExtension.Acquire(source.Driver, source.Limit, Key, options.Rule, permits, queue, canWait);
+
+    private PermitRequest Attempt(int permits, bool canWait) =>
+        Block(Begin(permits, options.Queue with { Limit = 0 }, canWait));
 
     private (PermitRequest Request, Task? Ended) BeginLook()
     {

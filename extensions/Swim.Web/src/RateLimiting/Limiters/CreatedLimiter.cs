@@ -51,53 +51,59 @@ internal class CreatedLimiter(LimitSource source, string keyText, LimiterOptions
 }
 
 /// <summary>
-/// A limiter that was created without a key. Several such limiters share one count, which is probably a mistake if they are many, or if they are
-/// partitions. A read of <c>IdleDuration</c> identifies a partition, because in practice only a partitioned limiter reads that property.
+/// A limiter that was created without a key. Several such limiters share one count. That is probably a mistake if they are many, and certainly if
+/// they are partitions.
 /// </summary>
 internal sealed class KeylessLimiter : CreatedLimiter
 {
     // Microsoft's partitioned limiter drops and disposes a partition that has been idle for longer.
     private static readonly TimeSpan DropTime = TimeSpan.FromSeconds(10);
 
-    // On .NET 10, a chain is idle if any of its limiters is. On .NET 11, all must be.
-    private static readonly bool ChainsWaitForAll = IsChainBusyWithOneLimiter();
+    private readonly bool _isPartition = Callers.IsPartitionedLimiter();
 
     public KeylessLimiter(LimitSource source, LimiterOptions options)
-        : base(source, "", options) => source.Warnings.NoteKeyless(this, Key, isPartition: false);
+        : base(source, "", options) => source.Warnings.NoteKeyless(this, Key);
 
-    /// <summary>
-    /// Returns null on a runtime where a chain is idle if any of its limiters is, because a partitioned limiter would otherwise drop the chain, and
-    /// with it the counts of the chain's other limiters. Returns the real idle time on other runtimes, where null would keep every chain for ever.
-    /// </summary>
+    // The drop of a chain need not dispose its limiters, so a limiter that is idle for so long counts as dropped.
+    private bool MayBeDropped => base.IdleDuration > DropTime;
+
     public override TimeSpan? IdleDuration
     {
         get
         {
-            Source.Warnings.NoteKeyless(this, Key, isPartition: true);
-
             // The chain may be dropped because its other limiters are idle, and then disposes this limiter, which other chains still use.
             var idle = base.IdleDuration;
             IsDropped |= idle > DropTime;
-            return ChainsWaitForAll ? idle : null;
+            return idle;
+        }
+    }
+
+    /// <summary>R27.12: only one partition may use the count.</summary>
+    protected override void Require(int permitCount)
+    {
+        base.Require(permitCount);
+
+        if (_isPartition && ClaimCount() != this)
+        {
+            throw new InvalidOperationException(
+                $"Several partitions of the rate limit {Source.Limit.Name} were created without a key, so all would share one count. Pass the partition's key to the Create method, as in CreateFixedWindowLimiter(key, options). If they should share the count, pass \"\" as the key."
+            );
         }
     }
 
     protected override void Dispose(bool disposing)
     {
+        Source.KeylessPartitions.TryRemove(new(Key, this));
         Source.Warnings.ForgetKeyless(this);
         base.Dispose(disposing);
     }
 
-    /// <summary>
-    /// Whether one busy limiter keeps a chain from being idle. The method tries a chain instead of reading the runtime's version, because a patch or
-    /// a package can bring the newer behaviour.
-    /// </summary>
-    private static bool IsChainBusyWithOneLimiter()
-    {
-        using var idle = new ConcurrencyLimiter(new() { PermitLimit = 1 });
-        using var busy = new ConcurrencyLimiter(new() { PermitLimit = 1 });
-        using var lease = busy.AttemptAcquire();
-        using var chain = CreateChained(idle, busy);
-        return chain.IdleDuration is null;
-    }
+    /// <summary>Returns the partition that has the count, which is this partition unless another is in use.</summary>
+    private KeylessLimiter ClaimCount() =>
+        Source.KeylessPartitions.AddOrUpdate(
+            Key,
+            static (_, own) => own,
+            static (_, holder, own) => holder == own || holder.MayBeDropped ? own : holder,
+            this
+        );
 }

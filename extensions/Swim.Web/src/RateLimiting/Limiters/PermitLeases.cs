@@ -11,7 +11,7 @@ internal static class PermitLeases
     /// <summary>The result of an attempt that must be repeated with <c>AcquireAsync</c>.</summary>
     public static readonly RateLimitLease Undecided = new Refusal(
         TimeSpan.FromTicks(PermitCount.PollTime),
-        "AttemptAcquire does not wait for the instance that has the count. Call AcquireAsync. BlockForOwner also helps, except for the GlobalLimiter, which refuses every attempt."
+        "The GlobalLimiter and the middleware decide no attempt that would block a thread. Call AcquireAsync."
     );
 
     // Microsoft's leases name the metadata of their limiter even if they are granted and have none.

@@ -14,13 +14,13 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
     private const int MostWatched = 64;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<RateLimiter, (LimitKey Count, bool IsPartition)> _keyless = [];
+    private readonly Dictionary<RateLimiter, LimitKey> _keyless = [];
     private readonly LogThrottle _once = LogThrottle.Once();
     private bool _hasWarnedOfKeys;
 
-    public void NoteKeyless(RateLimiter limiter, LimitKey count, bool isPartition)
+    public void NoteKeyless(RateLimiter limiter, LimitKey count)
     {
-        if (!Volatile.Read(ref _hasWarnedOfKeys) && AddKeyless(limiter, count, isPartition))
+        if (!Volatile.Read(ref _hasWarnedOfKeys) && AddKeyless(limiter, count))
         {
             LimitersShareCount(logger, name);
         }
@@ -45,7 +45,7 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
     [LoggerMessage(
         403,
         LogLevel.Warning,
-        "The rate limit {Name} has several limiters that were created without a key, so they share one count. If each is for its own user or partition, pass its key to the Create method, as in CreateFixedWindowLimiter(key, options). If they should share the count, pass \"\" as the key"
+        "The rate limit {Name} has several limiters that were created without a key, so they share one count. If each is for its own user, pass its key to the Create method, as in CreateFixedWindowLimiter(key, options). If they should share the count, pass \"\" as the key"
     )]
     private static partial void LimitersShareCount(ILogger logger, string name);
 
@@ -56,8 +56,8 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
     )]
     private static partial void RequestWasRepeated(ILogger logger, string name);
 
-    /// <summary>Tracks a keyless limiter. Returns true once, when too many limiters or several partitions share a count.</summary>
-    private bool AddKeyless(RateLimiter limiter, LimitKey count, bool isPartition)
+    /// <summary>Tracks a keyless limiter. Returns true once, when too many limiters share a count.</summary>
+    private bool AddKeyless(RateLimiter limiter, LimitKey count)
     {
         lock (_lock)
         {
@@ -66,9 +66,8 @@ internal sealed partial class UseWarnings(string name, ILogger logger)
                 return false;
             }
 
-            _keyless[limiter] = (count, isPartition);
-            var sharing = _keyless.Values.Where(one => one.Count == count).ToList();
-            _hasWarnedOfKeys = sharing.Count >= ManyLimiters || sharing.Count(one => one.IsPartition) > 1;
+            _keyless[limiter] = count;
+            _hasWarnedOfKeys = _keyless.Values.Count(one => one == count) >= ManyLimiters;
             return _hasWarnedOfKeys;
         }
     }

@@ -1,8 +1,5 @@
 namespace Swim.Web.RateLimiting;
 
-/// <summary>An <c>AttemptAcquire</c> that failed without waiting, although the owner then granted its permits, with the time of that grant.</summary>
-internal sealed record UnclaimedAttempt(LocalKey Key, long At);
-
 /// <summary>A limit that the application has named at this instance.</summary>
 internal sealed class LocalLimit(string name, int maxKeys)
 {
@@ -21,20 +18,16 @@ internal sealed class LocalLimit(string name, int maxKeys)
     /// <summary>The rule of the latest request, for the dashboard.</summary>
     public LimitRule Rule => LatestKey?.Rule ?? default;
 
-    /// <summary>A failed attempt whose permits the owner granted later; null again once a request has followed the attempt or the warning was logged.</summary>
-    public UnclaimedAttempt? UnclaimedAttempt { get; set; }
-
     public long Granted => Volatile.Read(ref _granted);
 
     public long Refused => Volatile.Read(ref _refused);
 
     /// <summary>
     /// R27.11: returns the key if a request for it may be decided under the key's lock alone, which the caller holds. Permits of
-    /// concurrency are excluded because they must be reported, and an unclaimed attempt because the next request must clear it.
+    /// concurrency are excluded because they must be reported.
     /// </summary>
     public LocalKey? FindKeyForLocalDecision(LimitKey key, LimitRule rule) =>
         rule.Kind != LimitKind.Concurrency
-        && UnclaimedAttempt is null
         && Keys.Find(key) is { WaitingRequests: 0 } known
         && known.Rule == rule
             ? known

@@ -144,12 +144,6 @@ internal sealed class OwnerQuestions : ILinkUser
 
         if (answer.Verdict == Verdict.Granted)
         {
-            // The attempt is noted before its permits can be taken, so that the request which takes them clears the note.
-            if (wasOpen && question.Request is null)
-            {
-                key.Limit.UnclaimedAttempt ??= new(key, Now);
-            }
-
             // The period is measured from the call's start, so prefetched permits expire here no later than at the owner.
             var isAwaited = wasOpen && question.Request is { Result: null };
             var isSpare = !isAwaited && !question.HasUsedLocalQuota;

@@ -1,0 +1,220 @@
+namespace Swim.Host;
+
+/// <summary>
+/// R17.12: decides the member's <see cref="Admission"/>. A member is admitted if it has no seeds, has joined an admitted member, or founds a cluster with its
+/// group. Silence admits no member, however long it lasts.
+/// </summary>
+internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
+{
+    // Running members ask their seeds at least once in JoinRetryMax, and their answer needs this much longer.
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(500);
+
+    private static readonly TimeSpan ReviewPeriod = TimeSpan.FromMilliseconds(500);
+
+    // Limits the reviews in a large group that starts together, because each review reads all seeds.
+    private static readonly TimeSpan ReviewDelay = TimeSpan.FromMilliseconds(10);
+
+    private readonly long _patientUntil = member.Clock.After(SeedCensus.Patience);
+    private readonly long _discoverableUntil = Math.Min(
+        member.Clock.After(member.Options.JoinRetryMax + AnswerTime),
+        member.Seeds.AloneAt
+    );
+    private readonly List<Action> _waiting = [];
+    private bool _hasJoinedAdmitted;
+    private bool _hasFetched;
+    private bool _hasSeenMark;
+    private volatile string? _obstacle;
+
+    /// <summary>What the member waits for, and each way on; null if it is admitted, or if its wait is still normal. Any thread may read it.</summary>
+    public string? Obstacle => _obstacle;
+
+    private Admission Present => member.Life.Now.Admission;
+
+    private SeedStates Seeds => member.Seeds;
+
+    private bool HasAloneAfter => member.Options.AloneAfter != Timeout.InfiniteTimeSpan;
+
+    private bool HasPeers => member.Snapshot.Members.Count > 0;
+
+    /// <summary>Calls back once the member has joined and may change its keys, has an <see cref="Obstacle"/>, or is defunct.</summary>
+    public void WhenDecided(Action decided)
+    {
+        _waiting.Add(decided);
+        DueAt = 0;
+    }
+
+    public override void Start()
+    {
+        if (Present != Admission.Admitted)
+        {
+            member.Metadata.Traits = member.Metadata.Traits with { Mark = AdmissionMark.Waits };
+            DueAt = 0;
+        }
+    }
+
+    public override void LifeChanged(Life before, Life after) =>
+        DueAt = before.Stage != after.Stage && after.Admission != Admission.Admitted ? 0 : DueAt;
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var isAboutPeer =
+            (occurred.IsAboutMember || occurred.Kind == SwimEventKind.MetadataChanged)
+            && occurred.Identity != snapshot.Identity;
+
+        if (isAboutPeer && Present != Admission.Admitted)
+        {
+            ReadMark(occurred.Identity, snapshot);
+            DueAt = Math.Min(DueAt, _hasJoinedAdmitted ? 0 : member.Clock.After(ReviewDelay));
+        }
+    }
+
+    public override void Noticed(Finding finding)
+    {
+        if (Present == Admission.Admitted)
+        {
+            return;
+        }
+
+        if (finding is Finding.Fetched fetched)
+        {
+            // A member of the previous release may have no metadata. Then only a complete fetch shows that it has no mark.
+            _hasJoinedAdmitted |= fetched.IsComplete && !_hasSeenMark && !member.Options.StrictGuarantees;
+            (_hasFetched, DueAt) = (true, 0);
+        }
+        else if (finding is Finding.SeedsAsked or Finding.NoSeedRuns or Finding.Returned)
+        {
+            DueAt = 0;
+        }
+    }
+
+    public override void Tick()
+    {
+        Review();
+
+        if (Present >= Admission.Assumed || _obstacle is not null || member.IsDefunct)
+        {
+            _waiting.ForEach(decided => member.Life.When(life => life.HasJoined, decided));
+            _waiting.Clear();
+        }
+    }
+
+    private void Review()
+    {
+        if (Present == Admission.Admitted || member.IsDefunct)
+        {
+            Explain(null);
+            return;
+        }
+
+        var now = member.Clock.Now;
+        var isDue = now >= _discoverableUntil;
+        var lists = isDue && Seeds.IsListed ? new SeedSurvey(member, now >= _patientUntil).Count() : [];
+        var isWilling = reach.Misconfiguration is null && Array.Exists(lists, list => list.IsMostlyMet);
+        var founds = isWilling && Array.Exists(lists, list => list.IsMostlyWilling);
+        var next = Decide(founds, isDue, lists);
+
+        if (founds && !_hasJoinedAdmitted && Seeds.HasSources)
+        {
+            Log.Founded(member.Logger, member.Snapshot.Members.Count + 1);
+        }
+
+        Publish(next, isWilling);
+        Explain(next == Admission.Admitted || lists is [] ? null : ObstacleOf(next));
+
+        if (next != Admission.Admitted)
+        {
+            DueAt = Math.Min(
+                member.Clock.After(ReviewPeriod),
+                isDue ? MemberClock.Never : _discoverableUntil
+            );
+        }
+    }
+
+    private Admission Decide(bool founds, bool isDue, SeedCensus[] lists)
+    {
+        var next = Admission.Waiting;
+
+        if (_hasJoinedAdmitted || founds || (HasAloneAfter && HasPeers && !member.Options.StrictGuarantees))
+        {
+            next = Admission.Admitted;
+        }
+        else if (HasAloneAfter && (isDue || HasPeers) && member.Life.Now.Stage != LifeStage.Seeking)
+        {
+            next = Admission.Assumed;
+        }
+        else if (_hasFetched || Array.Exists(lists, list => list.MayServe))
+        {
+            next = Admission.Serving;
+        }
+
+        return next > Present ? next : Present;
+    }
+
+    private void ReadMark(NodeIdentity peer, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var summary = snapshot.SummaryOf(peer);
+        var isMarked = summary.Traits?.Mark is AdmissionMark.Waits or AdmissionMark.Willing;
+        _hasSeenMark |= isMarked;
+
+        // Without syncs, a member never gets the metadata of older members.
+        _hasJoinedAdmitted |=
+            !isMarked
+            && (summary.InstanceId != Guid.Empty || !member.Options.Config.Syncs)
+            && snapshot.StandingOf(peer) == Standing.Active
+            && (!member.Options.StrictGuarantees || IsStrictInstance(peer, snapshot));
+    }
+
+    /// <summary>R25.4: only a strict instance of the same service admits a strict member, because any other member may have been admitted on weaker grounds.</summary>
+    private static bool IsStrictInstance(NodeIdentity peer, SwimSnapshot<NodeIdentity> snapshot) =>
+        snapshot.GetMetadata(peer).Offer.IsStrict && snapshot.IsOfOwnService(peer);
+
+    private void Publish(Admission next, bool isWilling)
+    {
+        if (next != Present)
+        {
+            member.Life.Admit(next);
+        }
+
+        var mark =
+            next == Admission.Admitted ? AdmissionMark.None
+            : isWilling ? AdmissionMark.Willing
+            : AdmissionMark.Waits;
+
+        if (mark != member.Metadata.Traits.Mark)
+        {
+            member.Metadata.Traits = member.Metadata.Traits with { Mark = mark };
+            member.Metadata.SayTraits();
+        }
+    }
+
+    /// <summary>Returns null for a wait that ends by itself, because only time or a peer's decision is missing.</summary>
+    private string? ObstacleOf(Admission admission)
+    {
+        var lists = new SeedSurvey(member, isPatienceOver: true).Count();
+        var isPatient = member.Clock.Now < _patientUntil;
+        var endsByItself =
+            Array.Exists(lists, list => list.IsMostlyMet && (isPatient || list.IsMostlyWilling))
+            || lists[0].Seeds.Any(seed => seed.Standing == SeedStanding.Unchecked)
+            || (HasAloneAfter && !member.Options.StrictGuarantees && !member.Options.LeasesWaitForSeeds);
+
+        return endsByItself && reach.Misconfiguration is null
+            ? null
+            : AdmissionText.Of(admission, lists[0], reach.Misconfiguration, member.Options);
+    }
+
+    private void Explain(string? obstacle)
+    {
+        if (obstacle == _obstacle)
+        {
+            return;
+        }
+
+        if (obstacle is not null)
+        {
+            Log.NotAdmitted(member.Repeats, obstacle);
+        }
+
+        _obstacle = obstacle;
+        member.Notice(new Finding.Problem(SwimHintKind.NotAdmitted, "", obstacle));
+    }
+}

@@ -1,0 +1,108 @@
+namespace Swim.Host;
+
+/// <summary>R17.12: reads the standing of each listed seed from the member's table of seeds and from its peers.</summary>
+/// <param name="isPatienceOver">Whether <see cref="SeedCensus.Patience"/> has passed since the member's start.</param>
+internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
+{
+    private static readonly ListedSeed Own = new("this member", SeedStanding.Willing);
+
+    private SeedStates Seeds => member.Seeds;
+
+    private SeedLookups Lookups => Seeds.Lookups;
+
+    private bool IsAlone => member.Snapshot.Members.Count == 0;
+
+    // R25.1: a strict member infers nothing from a closed port or a missing name.
+    private bool Infers => !member.Options.StrictGuarantees;
+
+    /// <summary>
+    /// Returns the lists by which the group may found a cluster: the configured seeds, and those together with the members file. The file can thus stand in for
+    /// seeds that are gone, while its outdated addresses hold up no member that has other seeds.
+    /// </summary>
+    public SeedCensus[] Count()
+    {
+        var (configured, all) = (
+            Lookups.Instances(withRemembered: false),
+            Lookups.Instances(withRemembered: true)
+        );
+
+        return all.Length == configured.Length ? [CensusOf(configured, Seeds.ListsSelf)]
+            : Lookups.HasConfiguredOthers
+                ? [CensusOf(configured, Seeds.ListsSelf), CensusOf(all, Seeds.ListsSelf)]
+            : [CensusOf(all, listsSelf: true)];
+    }
+
+    private SeedCensus CensusOf(NodeIdentity[] listed, bool listsSelf)
+    {
+        var addresses = Array.FindAll(listed, address => !Seeds.IsOwnByLoopback(address));
+        var others = Array.FindAll(addresses, address => !LeadsBack(address));
+
+        // In a list of instances, an address that leads back is another name of this member. Alone it may be a balancer, until that has led to a peer.
+        var isAlias =
+            others.Length < addresses.Length
+            && (listsSelf || others.Length > 0 || addresses.Any(HasLedToPeer) || IsLoneByOption);
+        var seeds = (isAlias ? others : addresses).DistinctBy(Seeds.Resolve).Select(SeedAt).ToList();
+
+        // A firewall around this member makes the ports of all other machines look closed at once.
+        if (IsAlone && !isPatienceOver && others.Count(IsClosedElsewhere) > 1)
+        {
+            var closed = others.Where(IsClosedElsewhere).Select(address => $"{address.EndPoint}").ToHashSet();
+            seeds = seeds.ConvertAll(seed =>
+                closed.Contains(seed.Name) ? seed with { Standing = SeedStanding.SeemsVacant } : seed
+            );
+        }
+
+        seeds.AddRange(Lookups.UnresolvedNames.Select(SeedNamed));
+        seeds.AddRange(Lookups.FailedProviders.Select(name => new ListedSeed(name, SeedStanding.Unknown)));
+
+        // A provider that lists nobody says that this member is the first instance.
+        var isListed = listsSelf || isAlias || (seeds is [] && isPatienceOver);
+        ListedSeed[] all = isListed ? [Own, .. seeds] : [.. seeds];
+        return new(all, isListed, isFixed: all.Length <= member.Options.Seeds.Count);
+    }
+
+    private bool HasLedToPeer(NodeIdentity address) => !IsAlone && Seeds.EntryOf(address)?.IsShared == true;
+
+    private bool IsLoneByOption => member.Clock.Now >= Seeds.AloneAt;
+
+    private bool LeadsBack(NodeIdentity address) =>
+        Seeds.Resolve(address).HasSameAddress(member.Identity)
+        && (Seeds.StateOf(address) == SeedState.Self || HasLedToPeer(address));
+
+    private bool IsClosedElsewhere(NodeIdentity address) =>
+        Seeds.EntryOf(address)?.Ports == SeedPorts.Closed
+        && !System.Net.IPAddress.IsLoopback(address.EndPoint.Address)
+        && address.AddressBits != member.Identity.AddressBits;
+
+    private ListedSeed SeedNamed(SeedAddress name) =>
+        new(
+            $"{name}",
+            !Lookups.IsVacant(name) ? SeedStanding.Unknown
+                : Infers && isPatienceOver ? SeedStanding.Vacant
+                : SeedStanding.SeemsVacant
+        );
+
+    private ListedSeed SeedAt(NodeIdentity address) => new($"{address.EndPoint}", StandingAt(address));
+
+    private SeedStanding StandingAt(NodeIdentity address) =>
+        (Seeds.MemberAt(address), Seeds.EntryOf(address)) switch
+        {
+            ({ IsActive: true } peer, _) => IsWilling(peer.Identity)
+                ? SeedStanding.Willing
+                : SeedStanding.Waiting,
+            _ when MemberRemovals.IsRemovedAt(member.Snapshot, address) => SeedStanding.Vacant,
+            (_, { State: SeedState.Self }) => SeedStanding.LeadsBack,
+            (_, { State: SeedState.Alias or SeedState.Balancer }) => SeedStanding.Silent,
+            (_, { Ports: SeedPorts.Closed }) => Infers ? SeedStanding.Vacant : SeedStanding.SeemsVacant,
+            (_, { HasRefused: true }) => SeedStanding.Refusing,
+            (_, { Ports: SeedPorts.Rejected }) => SeedStanding.Firewalled,
+            ({ HasLeft: true }, _) => SeedStanding.Vacant,
+            (_, { Ports: not null }) => SeedStanding.Silent,
+            _ => member.Networks.Allows(address) ? SeedStanding.Unchecked : SeedStanding.Silent,
+        };
+
+    private bool IsWilling(NodeIdentity peer) =>
+        member.Snapshot.SummaryOf(peer) is var summary
+        && (summary.InstanceId != Guid.Empty || !member.Options.Config.Syncs)
+        && summary.Traits?.Mark != AdmissionMark.Waits;
+}

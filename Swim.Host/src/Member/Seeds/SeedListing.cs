@@ -1,0 +1,52 @@
+namespace Swim.Host;
+
+/// <summary>R22.17: remembers which addresses the seeds have listed, and for how long fresh lookups have not listed an address any more.</summary>
+internal sealed class SeedListing(HostedMember member)
+{
+    // For each address that was listed: the time of the first lookup in the present series without it, or null.
+    private readonly Dictionary<NodeIdentity, long?> _unlistedSince = [];
+    private long _lookedUpAt;
+    private long? _freshSince;
+
+    /// <summary>Whether a name or a provider has ever listed this member.</summary>
+    public bool HasListedSelf { get; private set; }
+
+    /// <summary>Records a round of lookups that has ended.</summary>
+    /// <param name="listed">The addresses that the seeds stand for.</param>
+    /// <param name="isFresh">Whether each source has answered. A name server or a provider that fails proves nothing, and restarts the count.</param>
+    public void Note(HashSet<NodeIdentity> listed, bool isFresh)
+    {
+        _lookedUpAt = member.Clock.Now;
+        _freshSince = isFresh ? _freshSince ?? _lookedUpAt : null;
+        HasListedSelf |= listed.Contains(AddressOf(member.Identity));
+
+        foreach (var (address, since) in _unlistedSince.Where(one => !listed.Contains(one.Key)).ToList())
+        {
+            if (member.Snapshot.TryGetMember(address, out var record) && !record.HasLeft)
+            {
+                _unlistedSince[address] = isFresh ? since ?? _lookedUpAt : null;
+            }
+            else
+            {
+                _unlistedSince.Remove(address);
+            }
+        }
+
+        foreach (var address in listed)
+        {
+            _unlistedSince[address] = null;
+        }
+    }
+
+    /// <summary>The time between the first and the latest fresh lookup without a process's address; zero if the address is listed, or never was.</summary>
+    /// <param name="wasListed">Whether the process counts as having been listed, although no lookup of this member may have shown it.</param>
+    public TimeSpan UnlistedFor(NodeIdentity process, bool wasListed)
+    {
+        var since = _unlistedSince.GetValueOrDefault(AddressOf(process), wasListed ? _freshSince : null);
+        return TimeSpan.FromTicks((_lookedUpAt - since) ?? 0);
+    }
+
+    public bool HasListed(NodeIdentity process) => _unlistedSince.ContainsKey(AddressOf(process));
+
+    private static NodeIdentity AddressOf(NodeIdentity process) => NodeIdentity.Unknown(process.EndPoint);
+}

@@ -1,0 +1,14 @@
+namespace Swim.Host;
+
+/// <summary>What the publishes of a topic do about a subscriber that has no room (R20.5).</summary>
+internal enum Pacing
+{
+    /// <summary>They wait while the subscriber makes progress. Otherwise they skip the subscriber, and fail.</summary>
+    WaitOrFail,
+
+    /// <summary>They wait while the subscriber makes progress. Otherwise they skip the subscriber, and succeed.</summary>
+    WaitOrSkip,
+
+    /// <summary>They wait briefly. They then skip the subscriber, and succeed.</summary>
+    Skip,
+}
