@@ -10,6 +10,8 @@ public sealed class RedisKeysTests : IAsyncDisposable
     private readonly Folder _folder = new();
     private readonly List<LoginSite> _running = [];
     private readonly Dictionary<string, string> _logins = [];
+    private RedisServer? _server;
+    private ConnectionMultiplexer? _redis;
 
     public async ValueTask DisposeAsync()
     {
@@ -18,6 +20,8 @@ public sealed class RedisKeysTests : IAsyncDisposable
             await site.DisposeAsync();
         }
 
+        _redis?.Dispose();
+        _server?.Dispose();
         _folder.Dispose();
     }
 
@@ -25,8 +29,8 @@ public sealed class RedisKeysTests : IAsyncDisposable
     public async Task Rolling_deployments_from_Redis_to_Swim_and_back_keep_all_logins()
     {
         Needs.Redis();
-        using var server = await RedisServer.StartAsync();
-        await using var redis = await ConnectionMultiplexer.ConnectAsync(server.Address);
+        _server = await RedisServer.StartAsync();
+        _redis = await ConnectionMultiplexer.ConnectAsync(_server.Address);
 
         // Without a name of its own, the application is called like its content root, which ends with a separator.
         var root = Directory.CreateDirectory(_folder["app"]).FullName + Path.DirectorySeparatorChar;
@@ -34,7 +38,7 @@ public sealed class RedisKeysTests : IAsyncDisposable
         {
             ContentRoot = root,
             UsesSwim = false,
-            Protection = builder => builder.PersistKeysToStackExchangeRedis(redis, "keys"),
+            Protection = builder => builder.PersistKeysToStackExchangeRedis(_redis, "keys"),
         };
         var onSwim = new SiteSetup
         {
@@ -48,14 +52,14 @@ public sealed class RedisKeysTests : IAsyncDisposable
         await RollAsync(onSwim);
 
         // Redis is gone by now, and the ring has made its next key.
-        await redis.GetDatabase().KeyDeleteAsync("keys");
+        await _redis.GetDatabase().KeyDeleteAsync("keys");
         _running[0].CreateKey();
         await RollAsync(onSwim);
 
         await RollAsync(onBoth);
         await RollAsync(onRedis);
 
-        Assert.Equal(2, await redis.GetDatabase().ListLengthAsync("keys"));
+        Assert.Equal(2, await _redis.GetDatabase().ListLengthAsync("keys"));
     }
 
     /// <summary>Replaces two instances one at a time. After each start, all instances must accept all logins so far.</summary>

@@ -16,7 +16,7 @@ public sealed class HubBridgeTests : HubFarm
     public async Task Rolling_deployments_from_Redis_to_Swim_and_back_lose_and_repeat_no_message()
     {
         Needs.Redis();
-        using var redis = await RedisServer.StartAsync();
+        var redis = await StartRedisAsync();
 
         foreach (
             var backplanes in new[]

@@ -6,6 +6,7 @@ namespace Swim.Web.Tests.SignalR;
 public class HubFarm : IAsyncDisposable
 {
     private readonly Stack<IAsyncDisposable> _owned = [];
+    private RedisServer? _redis;
 
     /// <summary>Adds a member on a free port of the loopback address, and Swim's backplane.</summary>
     public static Action<ISignalRServerBuilder> OnSwim(
@@ -42,6 +43,9 @@ public class HubFarm : IAsyncDisposable
         return owned;
     }
 
+    /// <summary>Starts the farm's Redis. It outlives the servers, because Microsoft's backplane unsubscribes when it is disposed, and throws if that fails.</summary>
+    public async Task<RedisServer> StartRedisAsync() => _redis ??= await RedisServer.StartAsync();
+
     /// <summary>Starts an instance with Swim's backplane. It does not wait for the join, because an application need not either.</summary>
     public Task<HubServer> StartAsync(
         HubServer? seed = null,
@@ -66,6 +70,7 @@ public class HubFarm : IAsyncDisposable
             await owned.DisposeAsync();
         }
 
+        _redis?.Dispose();
         GC.SuppressFinalize(this);
     }
 }

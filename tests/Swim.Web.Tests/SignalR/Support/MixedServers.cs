@@ -10,8 +10,6 @@ public enum Backplanes
 /// <summary>Three instances in the middle of a change of the backplane. The third has both.</summary>
 public abstract class MixedServers(Backplanes first, Backplanes second) : ThreeServers, IAsyncLifetime
 {
-    private RedisServer? _redis;
-
     public static bool HasSwim(HubServer server) => server.Services.GetService<ISwimCluster>() is not null;
 
     public static HubServer Create(Backplanes backplanes, RedisServer redis, HubServer? seed) =>
@@ -37,23 +35,16 @@ public abstract class MixedServers(Backplanes first, Backplanes second) : ThreeS
     {
         if (RedisServer.IsInstalled)
         {
-            _redis = await RedisServer.StartAsync();
+            var redis = await StartRedisAsync();
 
             foreach (var backplanes in new[] { first, second, Backplanes.Both })
             {
                 Servers =
                 [
                     .. Servers,
-                    await Own(Create(backplanes, _redis, Servers.FirstOrDefault(HasSwim))).StartAsync(),
+                    await Own(Create(backplanes, redis, Servers.FirstOrDefault(HasSwim))).StartAsync(),
                 ];
             }
         }
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await base.DisposeAsync();
-        _redis?.Dispose();
-        GC.SuppressFinalize(this);
     }
 }

@@ -17,23 +17,15 @@ public sealed class ThreeServersOnSwim : ThreeServers, IAsyncLifetime
 
 public sealed class ThreeServersOnRedis : ThreeServers, IAsyncLifetime
 {
-    private RedisServer? _redis;
-
     public async ValueTask InitializeAsync()
     {
         if (RedisServer.IsInstalled)
         {
-            _redis = await RedisServer.StartAsync();
-            Servers = [await StartOnRedisAsync(), await StartOnRedisAsync(), await StartOnRedisAsync()];
+            var redis = await StartRedisAsync();
+            Servers = [await StartOnAsync(redis), await StartOnAsync(redis), await StartOnAsync(redis)];
         }
 
-        Task<HubServer> StartOnRedisAsync() =>
-            Own(new HubServer(signalR => signalR.AddStackExchangeRedis(_redis.Address))).StartAsync();
-    }
-
-    public override async ValueTask DisposeAsync()
-    {
-        await base.DisposeAsync();
-        _redis?.Dispose();
+        Task<HubServer> StartOnAsync(RedisServer redis) =>
+            Own(new HubServer(signalR => signalR.AddStackExchangeRedis(redis.Address))).StartAsync();
     }
 }
