@@ -88,7 +88,7 @@ internal static partial class Log
     [LoggerMessage(
         38,
         LogLevel.Warning,
-        "Link impaired: {Identity} answers through other members only. Allow UDP between the two in both directions"
+        "Link impaired: {Identity} answers through other members only. A firewall blocks UDP between the two, or the network loses many packets"
     )]
     public static partial void LinkImpaired(ILogger logger, NodeIdentity identity);
 
