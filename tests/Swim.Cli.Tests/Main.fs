@@ -34,6 +34,7 @@ let private tests =
                 BrokenInvariantTests.tests
                 TypingTests.tests
                 NodeEventsTests.tests
+                DemoTests.tests
                 OutputTests.tests
                 SurroundingsTests.tests
                 SavedFileTests.tests

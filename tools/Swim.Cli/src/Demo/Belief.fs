@@ -1,6 +1,5 @@
 namespace Swim.Cli.Demo
 
-open System.Text.Json
 open Swim
 open Swim.Cli
 open Swim.Host
@@ -44,8 +43,8 @@ module Belief =
 
         $"node {observer.Number} sees {observer.Active.Count} of {places.Length - 1} others; missing: {missing}"
 
-    /// An event in words.
-    let describeEvent (cluster: Cluster) (observed: ObservedEvent) : string =
+    /// An event in words, or None if the event changes nothing about who is up.
+    let describeEvent (cluster: Cluster) (observed: ObservedEvent) : string option =
         let observer = $"node {observed.Observer.Number}"
         let event = observed.Event
 
@@ -56,23 +55,22 @@ module Belief =
 
         match event.Kind with
         | SwimEventKind.MemberUp when event.Cause = Some ChangeCause.Refutation ->
-            $"{observer} sees {subject} up again: it refuted that it is down"
+            Some $"{observer} sees {subject} up again: it refuted that it is down"
         | SwimEventKind.MemberUp when event.Previous.IsSome ->
-            $"{observer} sees {subject} up under the new generation {event.Identity.Generation}"
-        | SwimEventKind.MemberUp -> $"{observer} sees {subject} up"
-        | SwimEventKind.MemberDown -> $"{observer} sees {subject} down"
+            Some $"{observer} sees {subject} up under the new generation {event.Identity.Generation}"
+        | SwimEventKind.MemberUp -> Some $"{observer} sees {subject} up"
+        | SwimEventKind.MemberDown -> Some $"{observer} sees {subject} down"
         | SwimEventKind.MemberRenamed ->
-            $"{observer} sees {subject} under the new generation {event.Identity.Generation}"
-        | SwimEventKind.MemberSuspected -> $"{observer} suspects {subject}"
-        | SwimEventKind.MemberRefuted -> $"{observer} sees that {subject} refuted"
-        | SwimEventKind.Active -> $"{observer} knows an active member"
-        | SwimEventKind.Idle -> $"{observer} knows no active member"
-        | SwimEventKind.Defunct -> $"{observer} is no longer in the cluster"
+            Some $"{observer} sees {subject} under the new generation {event.Identity.Generation}"
+        | SwimEventKind.MemberSuspected -> Some $"{observer} suspects {subject}"
+        | SwimEventKind.MemberRefuted -> Some $"{observer} sees that {subject} refuted"
+        | SwimEventKind.Active -> Some $"{observer} knows an active member"
+        | SwimEventKind.Idle -> Some $"{observer} knows no active member"
+        | SwimEventKind.Defunct -> Some $"{observer} is no longer in the cluster"
         | SwimEventKind.Rejoined ->
-            $"{observer} was declared down and rejoins under generation {event.Identity.Generation}"
-        | SwimEventKind.SelfRefuted -> $"{observer} refutes what is said of it"
-        | SwimEventKind.AddressConflict -> $"{observer} shares its address with another process"
-        | SwimEventKind.LinkImpaired -> $"{observer} reaches {subject} through others only"
-        | SwimEventKind.LinkRestored -> $"{observer} reaches {subject} directly again"
-        // The demo is also built without Swim.AspNetCore, which has EnumNames.
-        | kind -> $"{observer}: {JsonNamingPolicy.KebabCaseLower.ConvertName(string kind)} {subject}"
+            Some $"{observer} was declared down and rejoins under generation {event.Identity.Generation}"
+        | SwimEventKind.SelfRefuted -> Some $"{observer} refutes what is said of it"
+        | SwimEventKind.AddressConflict -> Some $"{observer} shares its address with another process"
+        | SwimEventKind.LinkImpaired -> Some $"{observer} reaches {subject} through others only"
+        | SwimEventKind.LinkRestored -> Some $"{observer} reaches {subject} directly again"
+        | _ -> None

@@ -54,7 +54,8 @@ module Story =
     let private seconds (duration: TimeSpan) = $"{duration.TotalSeconds:F2} s"
 
     let private showEvent (stage: Stage) (observed: ObservedEvent) =
-        stage.Event(observed.At, Belief.describeEvent stage.Cluster observed)
+        Belief.describeEvent stage.Cluster observed
+        |> Option.iter (fun text -> stage.Event(observed.At, text))
 
     let private await (stage: Stage) cause phase =
         Phase.awaitAsync stage.Cluster (showEvent stage) stage.Cancellation cause phase
