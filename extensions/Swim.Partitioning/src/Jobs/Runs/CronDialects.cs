@@ -59,10 +59,16 @@ internal static partial class CronDialects
     {
         var weekday = DayNumber()
             .Replace(fields[^1], day => DayNames[(day.Value[^1] - '0' + 7 - sunday) % 7]);
+
+        // A step without an end runs until the last day of the week, which is Saturday if Sunday is 1, and Sunday for Cronos.
+        weekday = sunday == 1 ? OpenStep().Replace(weekday, "$1-SAT/") : weekday;
         return string.Join(' ', [.. fields[..^1], weekday]);
     }
 
     // A number after # is the week of the month, and a number after / is a step.
     [GeneratedRegex("(?<![#/0-9])0?[0-7](?![0-9])")]
     private static partial Regex DayNumber();
+
+    [GeneratedRegex("(?<=^|,)([A-Z]{3})/")]
+    private static partial Regex OpenStep();
 }
