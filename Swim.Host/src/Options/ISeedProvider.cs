@@ -8,8 +8,8 @@ namespace Swim.Host;
 public interface ISeedProvider
 {
     /// <summary>
-    /// Returns the current seeds. If the method throws, the node logs the exception and keeps the previous
-    /// seeds.
+    /// Returns the current seeds, including the node's own address, without which the first instance cannot found a cluster. If the method throws, the node
+    /// logs the exception and keeps the previous seeds.
     /// </summary>
     /// <param name="cancellationToken">Cancelled after a minute, and when the node stops.</param>
     ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken);

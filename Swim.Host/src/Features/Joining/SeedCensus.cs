@@ -17,7 +17,7 @@ internal enum SeedStanding
     Unchecked,
     Silent,
 
-    /// <summary>The seed's name has no addresses, or its provider has failed.</summary>
+    /// <summary>The seed's name has no addresses, or its provider has failed or lists nobody.</summary>
     Unknown,
 
     /// <summary>Each request returns to this member, as from a load balancer that may hide other instances.</summary>
@@ -37,7 +37,7 @@ internal sealed record ListedSeed(string Name, SeedStanding Standing);
 internal sealed class SeedCensus(ListedSeed[] seeds, bool listsSelf, bool isFixed)
 {
     /// <summary>
-    /// How long a missing name, an empty list and several closed ports must last to count. New records need time to appear, and some networks reject the first
+    /// How long a missing name and several closed ports must last to count. New records need time to appear, and some networks reject the first
     /// packets of a new pod.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -6,6 +6,12 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
 {
     private static readonly ListedSeed Own = new("this member", SeedStanding.Willing);
 
+    // Every instance may get the same empty list, so it does not show that this member is the first.
+    private static readonly ListedSeed EmptyList = new(
+        "its file or providers of seeds",
+        SeedStanding.Unknown
+    );
+
     private SeedStates Seeds => member.Seeds;
 
     private SeedLookups Lookups => Seeds.Lookups;
@@ -26,10 +32,9 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
             Lookups.Instances(withRemembered: true)
         );
 
-        return all.Length == configured.Length ? [CensusOf(configured, Seeds.ListsSelf)]
-            : Lookups.HasConfiguredOthers
-                ? [CensusOf(configured, Seeds.ListsSelf), CensusOf(all, Seeds.ListsSelf)]
-            : [CensusOf(all, listsSelf: true)];
+        return !Lookups.HasConfiguredOthers ? [CensusOf(all, listsSelf: true)]
+            : all.Length == configured.Length ? [CensusOf(configured, Seeds.ListsSelf)]
+            : [CensusOf(configured, Seeds.ListsSelf), CensusOf(all, Seeds.ListsSelf)];
     }
 
     private SeedCensus CensusOf(NodeIdentity[] listed, bool listsSelf)
@@ -55,9 +60,11 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
         seeds.AddRange(Lookups.UnresolvedNames.Select(SeedNamed));
         seeds.AddRange(Lookups.FailedProviders.Select(name => new ListedSeed(name, SeedStanding.Unknown)));
 
-        // A provider that lists nobody says that this member is the first instance.
-        var isListed = listsSelf || isAlias || (seeds is [] && isPatienceOver);
-        ListedSeed[] all = isListed ? [Own, .. seeds] : [.. seeds];
+        var isListed = listsSelf || isAlias;
+        ListedSeed[] all =
+            isListed ? [Own, .. seeds]
+            : seeds is [] ? [EmptyList]
+            : [.. seeds];
         return new(all, isListed, isFixed: all.Length <= member.Options.Seeds.Count);
     }
 

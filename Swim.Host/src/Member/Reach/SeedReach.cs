@@ -60,8 +60,5 @@ internal sealed class SeedReach(HostedMember member, IPEndPoint local) : Feature
         }
     }
 
-    private bool CanSendTo(NodeIdentity seed) =>
-        local.AddressFamily == AddressFamily.InterNetwork
-            ? seed.IsIPv4
-            : !seed.IsIPv4 || local.Address.Equals(IPAddress.IPv6Any);
+    private bool CanSendTo(NodeIdentity seed) => member.Seeds.Lookups.CanSendTo(seed.EndPoint);
 }

@@ -96,6 +96,11 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     private bool IsOwnNameResolved =>
         _names.Values.Any(found => found.Contains(member.Instance.Identity.EndPoint));
 
+    /// <summary>Whether the member's socket can send to the family of an address.</summary>
+    public bool CanSendTo(IPEndPoint seed) =>
+        member.Options.BindEndPoint.Address is var own
+        && (own.AddressFamily == seed.AddressFamily || own.Equals(IPAddress.IPv6Any));
+
     /// <summary>Returns one address for each other instance. A name with addresses of both families counts only with those of this member's family.</summary>
     /// <param name="withRemembered">Whether to include the addresses of the members file.</param>
     public NodeIdentity[] Instances(bool withRemembered)
@@ -205,7 +210,9 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         {
             _pending.Remove(errand);
             var before = _names.GetValueOrDefault(seed, []);
-            _names[seed] = found ?? [];
+
+            // If a name has addresses of both families, those that the member cannot ask are only further names of the same instances.
+            _names[seed] = found?.Any(CanSendTo) == true ? [.. found.Where(CanSendTo)] : found ?? [];
             var isMissing = fault is null
                 ? _names[seed] is []
                 : fault

@@ -57,6 +57,31 @@ public sealed class LoneReadinessTests
         _cluster.Within(10, () => added.Process.IsReady);
     }
 
+    [Fact]
+    public void R17_12_The_only_instance_is_ready_if_its_name_also_has_an_address_of_the_other_family()
+    {
+        var only = _cluster.Add(Listed);
+        _cluster.Names["pods"] = [only.EndPoint, IPEndPoint.Parse("[fd00::1]:7946")];
+        only.Start();
+
+        _cluster.Within(5, () => only.Process.IsReady);
+        _cluster.Run(60);
+        Assert.Equal([SwimHintKind.NoSeeds], only.Hints.Select(hint => hint.Kind));
+    }
+
+    [Fact]
+    public void R17_12_An_instance_whose_provider_lists_nobody_waits_until_it_is_listed()
+    {
+        var provider = new ScriptedSeeds();
+        var only = _cluster.Start(Defaults with { SeedProviders = [provider] });
+        _cluster.Run(300);
+        Assert.Equal(Readiness.Unadmitted, only.Parts.ReadReadiness());
+        Assert.Contains("no addresses from its file or providers", only.Hint(SwimHintKind.NotAdmitted)?.Text);
+
+        provider.Seeds = [only.Seed];
+        _cluster.Within(10, () => only.Process.IsReady);
+    }
+
     [Theory]
     [InlineData("a name", 1, 4.5)]
     [InlineData("a list", 1, 4.5)]
