@@ -175,6 +175,13 @@ internal sealed class Messenger
         Subscriptions.CheckAllReady();
     }
 
+    /// <summary>Routes the application's publishes, which have waited until the member was admitted or has left.</summary>
+    public void AdmissionDecided(bool isAdmitted)
+    {
+        _state.IsAdmitted = isAdmitted;
+        Transmissions.RouteWaiting();
+    }
+
     public void Tick()
     {
         _state.DueAt = MemberClock.Never;

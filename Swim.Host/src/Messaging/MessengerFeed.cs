@@ -30,6 +30,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
     private const int MaxWaitingSegments = 1024;
 
     private OwnFacts? _told;
+    private bool? _toldAdmitted;
     private int _waitingSegments;
     private MemberOffer? _undeclared;
     private volatile MemberOffer? _published;
@@ -73,14 +74,23 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
         {
             TellJoined();
         }
+
+        TellAdmission(member.Life.Now);
     }
 
     public override void LifeChanged(Life before, Life after)
     {
-        if (_told is not null && after.HasJoined && !before.HasJoined)
+        if (_told is null)
+        {
+            return;
+        }
+
+        if (after.HasJoined && !before.HasJoined)
         {
             TellJoined();
         }
+
+        TellAdmission(after);
     }
 
     /// <summary>Publishes the offer in the next tick, so that a burst of subscriptions is one change of the metadata.</summary>
@@ -169,6 +179,19 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
             messenger.Joined();
             _snapshotAtJoin = null;
         });
+    }
+
+    /// <summary>A member that was alone is admitted by its first peer, and has the offers of the others once it no longer holds writes.</summary>
+    private void TellAdmission(Life life)
+    {
+        var isDecided = life.HasJoined && (life.IsDefunct || (life.IsAdmitted && !life.HoldsWrites));
+
+        if (isDecided && life.IsAdmitted != _toldAdmitted)
+        {
+            var isAdmitted = life.IsAdmitted;
+            _toldAdmitted = isAdmitted;
+            post(messenger => messenger.AdmissionDecided(isAdmitted));
+        }
     }
 
     private void TellOwnFacts()

@@ -42,6 +42,9 @@ internal sealed class MessengerState(
 
     public bool HasJoined { get; set; }
 
+    /// <summary>Whether the member is admitted (R17.12); null while it waits for that or for the offers of its peers, and false if it has left first.</summary>
+    public bool? IsAdmitted { get; set; }
+
     public bool IsStopping { get; set; }
 
     public bool IsClosed { get; set; }

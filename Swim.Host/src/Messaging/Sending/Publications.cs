@@ -85,6 +85,10 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     /// <summary>Returns the pacing of a topic; null for a name that this member does not publish.</summary>
     public Pacing? PacingOf(string name) => _publications.GetValueOrDefault(name)?.Pacing;
 
+    public bool IsOfFeature(string topic) =>
+        (messenger.Subscriptions.Inboxes.GetValueOrDefault(topic)?.Owner ?? NameOwners.Of(topic))
+        == NameOwner.Feature;
+
     /// <summary>Whether another member is known to subscribe to a topic that this member publishes.</summary>
     public bool HasSubscribers(string topic) => _publications[topic].Subscribers.Any(one => !one.IsLocal);
 
@@ -118,13 +122,10 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
     }
 
     /// <summary>R20.5: the topics of features skip slow subscribers, because each feature repairs a gap, and must not wait for one member.</summary>
-    private Pacing ChoosePacing(string topic)
-    {
-        var owner = messenger.Subscriptions.Inboxes.GetValueOrDefault(topic)?.Owner ?? NameOwners.Of(topic);
-        return state.Options.WaitForSlowSubscribers.Contains(topic) ? Pacing.WaitOrSkip
-            : owner == NameOwner.Feature || state.Options.SkipSlowSubscribers.Contains(topic) ? Pacing.Skip
-            : Pacing.WaitOrFail;
-    }
+    private Pacing ChoosePacing(string topic) =>
+        state.Options.WaitForSlowSubscribers.Contains(topic) ? Pacing.WaitOrSkip
+        : IsOfFeature(topic) || state.Options.SkipSlowSubscribers.Contains(topic) ? Pacing.Skip
+        : Pacing.WaitOrFail;
 
     /// <summary>
     /// Starts or stops sending a topic to a process, according to its offer. The Started record precedes the first message, and says how long ago the

@@ -4,7 +4,7 @@ namespace Swim.Host;
 internal sealed class Transmissions(Messenger messenger, MessengerState state)
 {
     // The shortest time for which a send or a publish waits for the join. It is long, because a service may start slowly, and a first instance waits
-    // for AloneAfter.
+    // for its admission.
     private static readonly TimeSpan JoinWait = TimeSpan.FromMinutes(2);
 
     private readonly LinkedList<Transmission> _pending = [];
@@ -25,7 +25,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
     {
         transmission.Timeout = timeout;
         transmission.Allowance = messenger.Calls.AllowanceOf(transmission);
-        var waitsForJoin = !state.HasJoined && transmission.Kind != RecordKind.Call;
+        var waitsForJoin = WaitsForJoin(transmission) && transmission.Kind != RecordKind.Call;
         transmission.Deadline = state.Clock.After(waitsForJoin && timeout < JoinWait ? JoinWait : timeout);
 
         if (Refusal(transmission) is { } refusal)
@@ -62,10 +62,10 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
         End(transmission, reason);
     }
 
-    /// <summary>Starts the timeouts of the sends and publishes that have waited for the join, and routes the waiting transmissions.</summary>
+    /// <summary>Starts the timeouts of the sends that have waited for the join, and routes the waiting transmissions.</summary>
     public void BeginTimeouts()
     {
-        foreach (var transmission in _unrouted.Where(one => one.Kind != RecordKind.Call))
+        foreach (var transmission in _unrouted.Where(one => one.Kind == RecordKind.Sent))
         {
             transmission.Deadline = state.Clock.After(transmission.Timeout);
             state.WakeAt(transmission.Deadline);
@@ -152,6 +152,18 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
             _ => null,
         };
 
+    private bool WaitsForJoin(Transmission transmission) =>
+        !state.HasJoined || (state.IsAdmitted is null && LacksAdmission(transmission));
+
+    /// <summary>
+    /// Whether a publish could succeed without reaching a cluster that runs elsewhere. A send or a call fails if its receiver is unknown, and a feature
+    /// repairs its own gaps.
+    /// </summary>
+    private bool LacksAdmission(Transmission transmission) =>
+        state.IsAdmitted != true
+        && transmission.Kind == RecordKind.Published
+        && !messenger.Publications.IsOfFeature(transmission.Name);
+
     /// <summary>Hands a transmission to its receivers, or fails it. Returns false if the transmission must wait until more is known of the cluster.</summary>
     private bool TryRoute(Transmission transmission)
     {
@@ -161,9 +173,15 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
             return true;
         }
 
-        if (!state.HasJoined)
+        if (WaitsForJoin(transmission))
         {
             return false;
+        }
+
+        if (LacksAdmission(transmission) && !messenger.Publications.HasSubscribers(transmission.Name))
+        {
+            End(transmission, GracefulStop.StoppedError());
+            return true;
         }
 
         if (transmission.Kind == RecordKind.Published)

@@ -68,10 +68,10 @@ public sealed class OfferTests : ChannelTest
     {
         var seed = Cluster.Add();
         seed.HasRoute = false;
-        var first = Cluster.Start(null, seed).Messages.Publish(Topic, Payload(1));
-        var publish = Cluster
-            .Start(Defaults with { AloneAfter = TimeSpan.FromHours(1) }, seed)
+        var first = Cluster
+            .Start(Defaults with { AloneAfter = TimeSpan.FromSeconds(30) }, seed)
             .Messages.Publish(Topic, Payload(1));
+        var publish = Cluster.Start(null, seed).Messages.Publish(Topic, Payload(1));
 
         Assert.InRange(Cluster.Within(130, () => publish.HasEnded), 120, 121);
         Assert.True(
@@ -80,6 +80,56 @@ public sealed class OfferTests : ChannelTest
         );
         Assert.Equal(MessageError.Timeout, ErrorOf(publish));
         Assert.Contains("still joining", publish.Failure!.Message);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(40)]
+    public void R20_1_A_publish_of_a_member_that_is_not_admitted_waits_for_all_subscribers(double publishedAt)
+    {
+        var members = Cluster.Form(3);
+        var subscriptions = members.Select(one => one.Messages.Subscribe(Topic)).ToList();
+        var added = Cluster.Add(Defaults with { Seeds = [members[0].Seed] });
+        added.IsUnplugged = true;
+        added.Start();
+        Cluster.Run(publishedAt);
+
+        var publish = added.Messages.Publish(Topic, Payload(1));
+        Cluster.Run(60);
+        Assert.False(publish.HasEnded);
+
+        added.IsUnplugged = false;
+        Cluster.Within(10, () => subscriptions.All(one => one.Story == "1"));
+        Assert.True(publish is { HasEnded: true, Failure: null });
+    }
+
+    [Fact]
+    public void R20_1_A_publish_of_the_only_seed_reaches_the_members_that_find_it_after_its_restart()
+    {
+        var seed = Cluster.Add();
+        seed.Options = Defaults with { Seeds = [seed.Seed] };
+        seed.Start();
+        var subscription = Cluster.Start(null, seed).Messages.Subscribe(Topic);
+        Cluster.Run(20);
+        seed.Process.Stop();
+        Cluster.Run(20);
+
+        seed.Start().Messages.Publish(Topic, Payload(1));
+
+        Cluster.Within(10, () => subscription.Story == "1");
+    }
+
+    [Fact]
+    public void R20_1_A_publish_fails_at_once_if_its_member_leaves_without_admission()
+    {
+        var waiting = Cluster.Start(null, Cluster.Add());
+        Cluster.Run(40);
+        var publish = waiting.Messages.Publish(Topic, Payload(1));
+
+        waiting.Leave();
+
+        Cluster.Within(1, () => publish.HasEnded);
+        Assert.IsType<ObjectDisposedException>(publish.Failure);
     }
 
     [Fact]
