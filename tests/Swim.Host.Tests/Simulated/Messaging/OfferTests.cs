@@ -89,6 +89,9 @@ public sealed class OfferTests : ChannelTest
     {
         var members = Cluster.Form(3);
         var subscriptions = members.Select(one => one.Messages.Subscribe(Topic)).ToList();
+
+        // This offer needs a stream, so it arrives after the metadata of the seed has admitted the new member.
+        members[2].Tag(("long", new string('x', 10 * Kilobyte)));
         var added = Cluster.Add(Defaults with { Seeds = [members[0].Seed] });
         added.IsUnplugged = true;
         added.Start();
