@@ -186,6 +186,20 @@ public sealed class PacingTests : ChannelTest
         Assert.Equal(Numbers(1, 100), stalled.Story);
     }
 
+    [Fact]
+    public void R20_5_After_a_timeout_no_publish_waits_for_a_subscriber_that_has_not_caught_up()
+    {
+        var (from, _, subscription) = Pair(Small);
+        subscription.IsReading = false;
+        var first = Burst(from, 1, 30)[^1];
+        Cluster.Within(12, () => first.HasEnded);
+
+        subscription.ReadOne();
+        Cluster.Run(1);
+
+        Assert.Equal(MessageError.Timeout, ErrorOf(Burst(from, 31, 30)[^1]));
+    }
+
     /// <summary>Each handler awaits the publish of its answer before it reads on, and both queues are full.</summary>
     [Fact]
     public void R20_5_Handlers_that_publish_to_each_other_wait_for_one_SendTimeout()

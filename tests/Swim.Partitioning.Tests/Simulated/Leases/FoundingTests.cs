@@ -343,16 +343,22 @@ public sealed class FoundingTests : LeasedCluster
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void R25_4_Members_of_another_service_do_not_count_for_the_seed_quorum(bool haveKnownTheSeeds)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public void R25_4_Members_of_another_service_do_not_count_for_the_seed_quorum(
+        bool haveKnownTheSeeds,
+        bool areStrict
+    )
     {
         var all = FormListed(3, Strict);
-        var others = new[] { Cluster.Add(Mail, all[2]), Cluster.Add(Mail, all[2]) };
+        var mail = Mail with { StrictGuarantees = areStrict };
+        var others = new[] { Cluster.Add(mail, all[2]), Cluster.Add(mail, all[2]) };
 
         if (haveKnownTheSeeds)
         {
-            Array.ForEach(others, machine => machine.Start());
+            // Only an offer shows that a member is strict.
+            Array.ForEach(others, machine => machine.Start().Messages.Subscribe("mail"));
             Cluster.Run(10);
         }
 
@@ -363,6 +369,7 @@ public sealed class FoundingTests : LeasedCluster
         Cluster.Run(60);
 
         Assert.True(all[2].Sees(others));
+        Assert.NotEqual(Admission.Admitted, all[2].Member.Life.Now.Admission);
         Assert.Null(Assert.Single(Job.History).CancelledAt);
     }
 
