@@ -8,6 +8,7 @@
 // Writes the files that members of the newest release leave behind. README.md says how to run it.
 
 using System.Diagnostics.CodeAnalysis;
+using System.IO.Compression;
 using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
@@ -29,6 +30,8 @@ using var deadline = new Timer(
 
 var folder = args[0];
 Directory.CreateDirectory(folder);
+var home = Directory.CreateTempSubdirectory().FullName;
+Environment.SetEnvironmentVariable("HOME", home);
 using var keys = new FileKeyProvider(Path.Combine(folder, "keys"));
 keys.SaveKeys([SwimKey.Create(), SwimKey.Create()]);
 
@@ -43,6 +46,7 @@ await RunJobAsync();
 await RegisterSeedsAsync();
 await RenewWitnessRowsAsync();
 await ProtectAsync();
+await ProtectInDefaultFolderAsync();
 await RecordShortlyAsync("signed.swimrec", plain with { KeyProvider = keys, Signing = SwimSigning.Required });
 await RecordShortlyAsync(
     "foca.swimrec",
@@ -260,6 +264,60 @@ async Task ProtectAsync()
 
     var json = JsonSerializer.Serialize(payloads, new JsonSerializerOptions { WriteIndented = true });
     await File.WriteAllTextAsync(Path.Combine(folder, "protected.json"), json + "\n");
+}
+
+// Four deployments of one program each protect a text without naming a directory. The folder is stored as an archive, because its paths
+// are too long for a checkout on Windows.
+async Task ProtectInDefaultFolderAsync()
+{
+    var key = SwimKey.Create().Reveal();
+    var stored = new List<object>();
+    (string Environment, string Folder, string ClusterName, string Key)[] deployments =
+    [
+        ("Production", "/srv/shop", "swim", key),
+        ("Staging", "/srv/staging", "staging", SwimKey.Create().Reveal()),
+        ("Production", "/srv/demo", "demo", SwimKey.Create().Reveal()),
+        ("Development", "/src/shop", "swim", ""),
+    ];
+
+    foreach (var (environment, root, cluster, keys) in deployments)
+    {
+        string[] settings =
+        [
+            "Swim:Bind=127.0.0.1:0",
+            "Swim:AcknowledgedChecks=no-seeds",
+            $"Swim:ClusterName={cluster}",
+            $"Swim:Keys={keys}",
+        ];
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+            new()
+            {
+                ApplicationName = "Shop",
+                EnvironmentName = environment,
+                Args = settings,
+            }
+        );
+        builder.Environment.ContentRootPath = root;
+        builder.Services.AddDataProtection().PersistKeysToSwim();
+        using var host = builder.Build();
+        await host.StartAsync();
+        var payload = host.Services.GetDataProtector("orders").Protect(root);
+        stored.Add(
+            new
+            {
+                environment,
+                root,
+                settings,
+                payload,
+            }
+        );
+        await host.StopAsync();
+    }
+
+    var defaultFolder = Path.Combine(home, ".aspnet", "DataProtection-Keys");
+    await ZipFile.CreateFromDirectoryAsync(defaultFolder, Path.Combine(folder, "default-keys.zip"));
+    var json = JsonSerializer.Serialize(stored, new JsonSerializerOptions { WriteIndented = true });
+    await File.WriteAllTextAsync(Path.Combine(folder, "default-keys.json"), json + "\n");
 }
 
 static async Task<IHost> StartServiceAsync(Action<IServiceCollection> add)

@@ -31,7 +31,7 @@ public sealed class KeylessUpgradeTests
 
         for (var count = 0; count < Instances; count++)
         {
-            await cluster.AddAsync(ReleasedProgram.Previous);
+            await cluster.AddAsync(ReleasedProgram.Previous, "Swim:AcknowledgedChecks=no-key,no-seeds");
         }
 
         var writer = cluster.Serving[0];

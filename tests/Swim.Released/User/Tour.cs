@@ -18,6 +18,7 @@ internal static class Tour
         CacheTour.RunAsync,
         FailoverTour.RunAsync,
         InvalidationTour.RunAsync,
+        LibraryTour.RunAsync,
         OptionTour.RunAsync,
         WatchTour.RunAsync,
         WebTour.RunAsync,

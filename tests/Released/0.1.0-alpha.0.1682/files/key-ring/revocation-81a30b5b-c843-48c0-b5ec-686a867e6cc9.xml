@@ -1,0 +1,1 @@
+<revocation version="1"><revocationDate>2027-01-08T20:40:40.6200067Z</revocationDate><key id="81a30b5b-c843-48c0-b5ec-686a867e6cc9" /><reason>It has leaked.</reason></revocation>
