@@ -146,6 +146,18 @@ public sealed class KeyDirectoryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_directory_that_cannot_be_created_prevents_startup_with_advice()
+    {
+        await File.WriteAllTextAsync(_folder["one"], "A file is in the way.", Deadline.Token);
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            LoginSite.StartAsync(In("one"))
+        );
+
+        Assert.Contains("pass another folder to PersistKeysToSwim", error.Message);
+    }
+
+    [Fact]
     public async Task A_directory_that_fails_is_a_hint_until_the_keys_are_saved()
     {
         // With Swim's default name, the instance would keep a file open there, and Windows could not delete the directory.
@@ -159,7 +171,7 @@ public sealed class KeyDirectoryTests : IDisposable
         await File.WriteAllTextAsync(_folder["one"], "A file is in the way.", Deadline.Token);
 
         one.CreateKey();
-        Assert.Contains("cannot be saved", Assert.Single(one.Problems));
+        Assert.Matches("cannot be saved.*Let this process read and write", Assert.Single(one.Problems));
         await Deadline.UntilAsync(() => one.HasLogged(103), () => "the problem is logged");
         Assert.Equal("ann", await one.UserOfAsync(await one.LogInAsync("ann")));
 

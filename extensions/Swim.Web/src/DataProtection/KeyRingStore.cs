@@ -53,7 +53,7 @@ internal sealed class KeyRingStore(KeyRingProblems problems)
         catch (Exception exception) when (KeyDirectory.IsFailure(exception))
         {
             throw new InvalidOperationException(
-                $"The Data Protection keys in {directory.FullName} cannot be read. {exception.Message}",
+                $"The Data Protection keys in {directory.FullName} cannot be read. {exception.Message}{AdviceOn(exception)}",
                 exception
             );
         }
@@ -110,6 +110,12 @@ internal sealed class KeyRingStore(KeyRingProblems problems)
         effects.UseFiles(SyncDirectory, ended);
     }
 
+    // The message about a damaged file has its own advice.
+    private static string AdviceOn(Exception exception) =>
+        exception is IOException or UnauthorizedAccessException
+            ? " Let this process read and write that folder, or pass another folder to PersistKeysToSwim. Without an argument, it uses a folder in the user's profile."
+            : "";
+
     private static HashSet<string> NamesOf(KeyRingEntry[] entries) =>
         [.. entries.Select(entry => entry.Name)];
 
@@ -143,7 +149,7 @@ internal sealed class KeyRingStore(KeyRingProblems problems)
             {
                 problems.Report(
                     Subject,
-                    $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {ReasonOf(exception)}"
+                    $"The Data Protection keys cannot be saved in {_directory.FullName}, so new ones end with the last instance. {ReasonOf(exception)}{AdviceOn(exception)}"
                 );
             }
 
