@@ -81,6 +81,9 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     /// <summary>Whether the member can exchange direct messages. The packets of foca carry none.</summary>
     public bool HasChannels { get; init; }
 
+    /// <inheritdoc cref="SwimNodeOptions.IsStandalone"/>
+    public bool IsStandalone { get; init; }
+
     /// <summary>Whether syncs are on. Otherwise the member may never get the metadata of older members.</summary>
     public bool HasSyncs { get; init; }
 

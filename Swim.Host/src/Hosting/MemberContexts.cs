@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
@@ -31,6 +32,11 @@ internal static class MemberContexts
     /// <summary>The settings of the member that <c>AddSwim</c> has registered under a name. They can be read before the member starts.</summary>
     public static MemberSettings GetMemberSettings(this IServiceProvider services, string cluster) =>
         services.GetRequiredKeyedService<MemberSettings>(cluster);
+
+    /// <inheritdoc cref="CheckBoard.IsDevelopment"/>
+    public static bool IsDevelopment(this IServiceProvider services) =>
+        services.GetService<TestIsolation>() is not null
+        || services.GetService<IHostEnvironment>()?.IsDevelopment() != false;
 
     /// <exception cref="InvalidOperationException">The application has not added that member.</exception>
     public static SwimService GetSwimService(this IServiceProvider services, string cluster)

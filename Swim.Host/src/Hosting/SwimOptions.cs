@@ -37,7 +37,8 @@ public sealed class SwimOptions
 
     /// <summary>
     /// The endpoint to listen on, such as <c>10.0.0.1:7946</c>, <c>0.0.0.0:7946</c> or <c>[::]:7946</c>. The
-    /// default is <c>127.0.0.1:7946</c>, which only this machine can reach.
+    /// default is <c>127.0.0.1:7946</c>, which only this machine can reach. In Development, the default is a
+    /// free port if 7946 is taken.
     /// </summary>
     /// <remarks>
     /// Port 0 takes a free port, and <c>:7946</c> is short for <c>0.0.0.0:7946</c>. An address without a
@@ -45,7 +46,15 @@ public sealed class SwimOptions
     /// the member advertises the address from which this machine reaches the seeds, unless
     /// <see cref="Advertise"/> is set.
     /// </remarks>
-    public string Bind { get; set; } = "127.0.0.1:7946";
+    public string Bind
+    {
+        get;
+        set
+        {
+            IsBindSet = true;
+            field = value;
+        }
+    } = "127.0.0.1:7946";
 
     /// <summary>
     /// The endpoint at which other members reach this one, if it differs from <see cref="Bind"/>, for example
@@ -218,6 +227,9 @@ public sealed class SwimOptions
 
     /// <inheritdoc cref="SwimNodeOptions.AcknowledgedChecks"/>
     public IList<string> AcknowledgedChecks { get; } = [];
+
+    /// <summary>Whether <see cref="Bind"/> was set, if only to its default.</summary>
+    internal bool IsBindSet { get; private set; }
 
     /// <summary>Whether <see cref="Encryption"/> was set, if only to its default.</summary>
     internal bool IsEncryptionSet { get; private set; }

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -26,8 +25,7 @@ internal sealed partial class SwimService
             new ThreadScheduler(Isolation?.Cluster.Time?.Pending)
         )
         {
-            IsDevelopment =
-                Isolation is not null || services.GetService<IHostEnvironment>()?.IsDevelopment() != false,
+            IsDevelopment = services.IsDevelopment(),
         };
 
         lock (_creation)

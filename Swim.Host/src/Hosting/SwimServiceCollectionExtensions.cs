@@ -160,7 +160,8 @@ public static class SwimServiceCollectionExtensions
             !isIsolated
                 && services.Any(one =>
                     one.ServiceType == typeof(ISeedProvider) && name.Equals(one.ServiceKey)
-                )
+                ),
+            provider.IsDevelopment()
         );
     }
 }

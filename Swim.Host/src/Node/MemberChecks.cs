@@ -68,7 +68,10 @@ internal static class MemberChecks
             CheckDeployment(options, board);
         }
 
-        if (options.IsPortOptional && local.Port != options.BindEndPoint.Port)
+        if (
+            options is { IsPortOptional: true, HasDevelopmentBind: false }
+            && local.Port != options.BindEndPoint.Port
+        )
         {
             board.AddDoubtfulSetting(
                 $"Bind has no port, and {options.BindEndPoint.Port} is taken, so this member listens at {local}. Write a port if others have this member as a seed, or 0 for any free one."

@@ -40,6 +40,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             Admission = life.Admission,
             AdmissionObstacle = parts.Admitter.Obstacle,
             HasChannels = Options.HasMessages,
+            IsStandalone = Options.IsStandalone,
             HasSyncs = Options.Config.Syncs,
             OfferRefusal = Member.Metadata.OfferRefusal,
             Misconfiguration = parts.SeedReach.Misconfiguration,

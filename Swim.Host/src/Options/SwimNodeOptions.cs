@@ -389,6 +389,12 @@ public sealed partial record SwimNodeOptions
     /// <summary>Whether the user gave no port, so that the node takes a free one if that of <see cref="BindEndPoint"/> is taken.</summary>
     internal bool IsPortOptional { get; init; }
 
+    /// <summary>Whether this is a service in Development that has the default address on loopback.</summary>
+    internal bool HasDevelopmentBind { get; init; }
+
+    /// <summary>R22.5: whether the member is meant to run by itself, because it is in Development and has neither an address nor seeds.</summary>
+    internal bool IsStandalone => HasDevelopmentBind && Seeds.Count + SeedProviders.Count == 0;
+
     /// <summary>Whether other machines may reach the member, directly or through the address that it advertises.</summary>
     internal bool IsReachable =>
         !IPAddress.IsLoopback(BindEndPoint.Address)

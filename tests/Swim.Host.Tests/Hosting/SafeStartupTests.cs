@@ -70,6 +70,38 @@ public sealed partial class SafeStartupTests
         Assert.Single(host.Cluster.Keys.Uses);
     }
 
+    [Theory]
+    [InlineData("Production")]
+    [InlineData("Testing")]
+    public async Task The_error_names_the_file_of_its_environment_and_the_call_for_tests(string environment)
+    {
+        var refusal = await Create(environment).RefusalAsync();
+
+        Assert.Contains($"into the section Swim of appsettings.{environment}.json.", refusal);
+        Assert.Contains("Keep the key out of both files.", refusal);
+        Assert.Contains("services.IsolateSwim()", refusal);
+    }
+
+    [Theory]
+    [InlineData("Development", "", true, true)]
+    [InlineData("Development", Seeds, true, false)]
+    [InlineData("Development", "Bind=127.0.0.1:7946", false, false)]
+    [InlineData("Development", "Advertise=192.0.2.1", false, false)]
+    [InlineData("Production", "", false, false)]
+    public void R22_5_Only_the_defaults_of_Development_take_any_free_port_and_expect_no_other_member(
+        string environment,
+        string settings,
+        bool isPortOptional,
+        bool isStandalone
+    )
+    {
+        using var host = Create(environment, settings);
+        var node = host.Services.GetMemberSettings("").Node;
+
+        Assert.Equal(IPEndPoint.Parse("127.0.0.1:7946"), node.BindEndPoint);
+        Assert.Equal((isPortOptional, isStandalone), (node.IsPortOptional, node.IsStandalone));
+    }
+
     [Fact]
     public async Task Providers_count_as_seeds_and_keys_and_what_code_removes_does_not()
     {

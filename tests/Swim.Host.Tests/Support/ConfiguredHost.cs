@@ -30,7 +30,12 @@ internal static class ConfiguredHost
     /// <exception cref="ArgumentException">The settings have problems, which the message lists.</exception>
     public static SwimNodeOptions ToNodeOptions(this SwimOptions options)
     {
-        using var settings = new MemberSettings(options, registeredKeys: null, hasRegisteredSeeds: false);
+        using var settings = new MemberSettings(
+            options,
+            registeredKeys: null,
+            hasRegisteredSeeds: false,
+            isDevelopment: false
+        );
         return settings.Problems.IsEmpty
             ? settings.Node
             : throw new ArgumentException($"{settings.Problems}");

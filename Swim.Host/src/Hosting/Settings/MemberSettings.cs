@@ -15,7 +15,13 @@ internal sealed class MemberSettings : IDisposable
     /// <param name="options">The configuration, after the program's <c>Configure</c> callbacks.</param>
     /// <param name="registeredKeys">The provider of keys in the container, if there is one.</param>
     /// <param name="hasRegisteredSeeds">Whether the container has a provider of seeds.</param>
-    public MemberSettings(SwimOptions options, ISwimKeyProvider? registeredKeys, bool hasRegisteredSeeds)
+    /// <param name="isDevelopment">Whether the member may be meant for one machine.</param>
+    public MemberSettings(
+        SwimOptions options,
+        ISwimKeyProvider? registeredKeys,
+        bool hasRegisteredSeeds,
+        bool isDevelopment
+    )
     {
         Options = options;
         var mistakes = options.Mistakes.FindAll(mistake => !options.Ignores(mistake.Name));
@@ -28,14 +34,15 @@ internal sealed class MemberSettings : IDisposable
         node = Problems.Check(node.RequireParts) ? node : parsed;
         _keysFile = options.KeysFile is null ? null : Problems.Try(() => OpenKeysFile(options.KeysFile));
         Problems.Check(() => _keysFile?.GetKeys());
+        var keepsBind = ReferenceEquals(node.BindEndPoint, parsed.BindEndPoint);
+        var hasDevelopmentBind = isDevelopment && keepsBind && !options.IsBindSet && !node.IsReachable;
         Node = node with
         {
             KeyProvider = HasOneSourceOfKeys(node, registeredKeys)
                 ? _keysFile ?? registeredKeys ?? node.KeyProvider
                 : null,
-            IsPortOptional =
-                ReferenceEquals(node.BindEndPoint, parsed.BindEndPoint)
-                && AddressText.LacksPort(options.Bind),
+            HasDevelopmentBind = hasDevelopmentBind,
+            IsPortOptional = hasDevelopmentBind || (keepsBind && AddressText.LacksPort(options.Bind)),
         };
 
         var unread = mistakes.ConvertAll(mistake => SettingsBinder.NameOf(mistake.Name));

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
 namespace Swim.Host;
@@ -52,7 +53,7 @@ internal static class StartupChecks
         if (!problems.IsEmpty)
         {
             var whose = member.Length == 0 ? "Swim" : $"Swim '{member}'";
-            var forms = lacksSeeds || lacksKey ? Forms(source, isDevelopment) : "";
+            var forms = lacksSeeds || lacksKey ? Forms(services, source, isDevelopment) : "";
             throw new OptionsValidationException(
                 member,
                 typeof(SwimOptions),
@@ -99,17 +100,20 @@ internal static class StartupChecks
                 """;
     }
 
-    private static string Forms(SettingsSource source, bool isDevelopment)
+    private static string Forms(IServiceProvider services, SettingsSource source, bool isDevelopment)
     {
+        var environment = services.GetService<IHostEnvironment>()?.EnvironmentName ?? Environments.Production;
         var development = isDevelopment
             ? ""
-            : "\nOn a developer's machine, set DOTNET_ENVIRONMENT=Development, where a member on loopback needs no settings.";
+            : "\nOn a developer's machine, set DOTNET_ENVIRONMENT=Development, where a member on loopback needs no settings."
+                + "\nIn a test, call services.IsolateSwim(), which gives the host a cluster of its own.";
 
         return $"""
 
 
             To acknowledge checks, list their ids with commas in {source.VariableOf("AcknowledgedChecks")}.
-            The names with two underscores are environment variables. In appsettings.json, the same settings are in the section {source.Path}.{development}
+            The names with two underscores are environment variables. You can also write the settings into the section {source.Path} of appsettings.{environment}.json.
+            Keep them out of appsettings.json, which every environment reads. Keep the key out of both files.{development}
             """.ReplaceLineEndings();
     }
 }

@@ -83,7 +83,17 @@ internal sealed class Lease(ExtensionDriver<LeaseKeeper> driver, KeptLease kept)
     }
 
     /// <summary>Adds a job that competes for this lease. Jobs that share a lease run at the same member.</summary>
-    public void AddJob() => Step(LeaseEvent<NodeIdentity>.JobAdded);
+    public void AddJob()
+    {
+        using var scope = driver.Enter();
+        Step(LeaseEvent<NodeIdentity>.JobAdded);
+
+        // R22.5: such a member expects no other member, so a developer need not wait for the settle time.
+        if (scope.Extension.IsStandalone)
+        {
+            Hurry();
+        }
+    }
 
     /// <summary>Removes a job. After the last job is removed, the lease is released as soon as no run is under way.</summary>
     public void RemoveJob() => Step(LeaseEvent<NodeIdentity>.JobRemoved);

@@ -58,6 +58,9 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
     /// </summary>
     public override bool HasUnfinishedWork => View.Phase == MemberPhase.Left && Unreleased > 0;
 
+    /// <inheritdoc cref="MemberView.IsStandalone"/>
+    public bool IsStandalone => View.IsStandalone;
+
     private int Unreleased { get; set; }
 
     /// <summary>Returns the lease for a job. An existing lease adopts these settings if its earlier jobs have stopped, or had another filter.</summary>

@@ -233,8 +233,8 @@ internal sealed class JobTurns
             return untilMoved;
         }
 
-        // A lease is proof enough that no other member runs the job, so only a failed run is followed by a wait.
-        var settles = !UsesLease || _runs.OwnFailures > 0;
+        // A lease is proof enough that no other member runs the job, and a standalone member expects none. There, only a failed run is followed by a wait.
+        var settles = !(UsesLease || view.Member.IsStandalone) || _runs.OwnFailures > 0;
         _runs.SettledAt ??= settles
             ? view.Elapsed + _options.SettleTime
             : new[] { oldest.OthersEndAt, _runs.RetryAt }.Max();
