@@ -140,7 +140,7 @@ stage_demo() {
 }
 
 stage_libraries() {
-    step .ci/packages built
+    step .ci/packages tutorial
 }
 
 stage_packages() {

@@ -43,7 +43,7 @@ jobs:
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet
       - name: Pack the previous release, with which the next step compares the public API
         run: dotnet fsi tests/Released/pack.fsx
-      - run: dotnet pack Swim.sln -p:PackForAllSystems=true -o artifacts/packages
+      - run: dotnet pack Swim.sln -p:PackForAllSystems=true -p:CompareWithRelease=true -o artifacts/packages
       - uses: actions/upload-artifact@v7
         with:
           name: portable
