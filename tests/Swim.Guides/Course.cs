@@ -3,11 +3,9 @@ using Swim.TestKit;
 
 namespace Swim.Guides;
 
-/// <summary>Runs the first guide, which makes the project that the others use, and then the others.</summary>
+/// <summary>Runs the tutorials, which make the projects that the other guides use, and then those guides.</summary>
 internal sealed class Course(Options options, CancellationToken stop)
 {
-    private const string FirstGuide = "getting-started.md";
-
     // How many guides run at once. A build takes two cores, and without free cores the members of another guide would warn that they run late, which
     // fails that guide.
     private static readonly int GuidesAtOnce = Math.Max(1, Environment.ProcessorCount / 2);
@@ -20,17 +18,22 @@ internal sealed class Course(Options options, CancellationToken stop)
         var pages = options.Pages is [] ? AllPages() : options.Pages;
         var guides = pages.Order(StringComparer.Ordinal).Select(Guide.Read).ToList();
         using var workplace = await Workplace.CreateAsync(options, stop);
-        await RunAsync(FirstOf(guides), workplace, workplace.Clone);
 
-        if (_failures > 0)
+        foreach (var tutorial in Tutorial.All)
         {
-            return false;
+            await RunAsync(PartToRun(tutorial, guides), workplace, workplace.Clone);
+
+            if (_failures > 0)
+            {
+                return false;
+            }
         }
 
         await Parallel.ForEachAsync(
-            guides.Where(guide => guide.Name != FirstGuide && guide.CommandCount > 0),
+            guides.Where(guide => guide.CommandCount > 0 && Tutorial.All.All(one => one.Page != guide.Name)),
             new ParallelOptions { MaxDegreeOfParallelism = GuidesAtOnce, CancellationToken = stop },
-            async (guide, _) => await RunAsync(guide, workplace, workplace.CopyProject())
+            async (guide, _) =>
+                await RunAsync(guide, workplace, workplace.CopyProject(Tutorial.Before(guide).Project))
         );
 
         foreach (var guide in guides)
@@ -44,7 +47,7 @@ internal sealed class Course(Options options, CancellationToken stop)
         return _failures == 0;
     }
 
-    /// <summary>The shop does not begin with the project of the first guide, and has tests of its own.</summary>
+    /// <summary>The shop does not begin with the project of a tutorial, and has tests of its own.</summary>
     private static string[] AllPages() =>
         [
             .. Directory.GetFiles(RepositoryFiles.PathOf("docs"), "*.md"),
@@ -53,16 +56,16 @@ internal sealed class Course(Options options, CancellationToken stop)
             select RepositoryFiles.PathOf(page),
         ];
 
-    /// <summary>If the command line omits the first guide, only its project is needed, unless it must also install the tool.</summary>
-    private Guide FirstOf(List<Guide> guides)
+    /// <summary>If the command line omits a tutorial, only its project is needed, unless it must also install the tool.</summary>
+    private Guide PartToRun(Tutorial tutorial, List<Guide> guides)
     {
-        if (guides.Find(guide => guide.Name == FirstGuide) is { } requested)
+        if (guides.Find(guide => guide.Name == tutorial.Page) is { } requested)
         {
             return requested;
         }
 
-        var first = Guide.Read(RepositoryFiles.PathOf("docs", FirstGuide));
-        return options.Tool is null ? first : first.UpToProgram();
+        var whole = Guide.Read(RepositoryFiles.PathOf("docs", tutorial.Page));
+        return tutorial == Tutorial.Web && options.Tool is null ? whole : whole.UpToProgram();
     }
 
     private async Task RunAsync(Guide guide, Workplace workplace, string folder)

@@ -4,13 +4,12 @@ using Swim.TestKit;
 namespace Swim.Guides;
 
 /// <summary>
-/// A temporary folder with what a reader has: a clone of the repository and, after the first guide,
-/// the packages, the tool and the project PeerList.
+/// A temporary folder with what a reader has: an empty home folder, a clone of the repository and, after the tutorials,
+/// the packages, the tool and the projects.
 /// </summary>
 internal sealed class Workplace : IDisposable
 {
     private const string PackageFolder = "swim-packages";
-    private const string Project = "PeerList";
 
     private readonly string _root = Directory.CreateTempSubdirectory("swim-guides-").FullName;
     private readonly Options _options;
@@ -19,14 +18,14 @@ internal sealed class Workplace : IDisposable
 
     public string Clone => Path.Combine(_root, "swim");
 
-    /// <summary>The environment of all commands. It keeps the packages and the tool out of the user's home folder.</summary>
+    /// <summary>The environment of all commands. They use nothing in the user's home folder but NuGet's cache, and write nothing there.</summary>
     public Dictionary<string, string> Variables =>
         new()
         {
             ["PATH"] = $"{Tools}:{Environment.GetEnvironmentVariable("PATH")}",
+            ["HOME"] = Directory.CreateDirectory(Path.Combine(_root, "home")).FullName,
             ["NUGET_PACKAGES"] = Path.Combine(_root, "nuget"),
-            // This saves downloads. But `dotnet pack` does not look there for the release that it compares the API with.
-            ["NUGET_FALLBACK_PACKAGES"] = _options.Packages is null ? "" : UsersPackages,
+            ["NUGET_FALLBACK_PACKAGES"] = UsersPackages,
             // ASP.NET Core keeps its default keys there, and Swim would warn of those of other applications and pages.
             ["LOCALAPPDATA"] = Path.Combine(_root, "data", $"{Guid.NewGuid():N}"),
             ["NuGetAudit"] = "false",
@@ -84,15 +83,16 @@ internal sealed class Workplace : IDisposable
             _ => command,
         };
 
-    /// <summary>Copies the project of the first guide for another one, and returns the folder of the copy.</summary>
-    public string CopyProject()
+    /// <summary>Copies the project of a tutorial for a guide, and returns the folder of the copy.</summary>
+    public string CopyProject(string project)
     {
         var parent = Directory.CreateDirectory(Path.Combine(_root, $"{Guid.NewGuid():N}")).FullName;
-        var copy = Directory.CreateDirectory(Path.Combine(parent, Project, "Properties")).Parent!.FullName;
-        var original = Path.Combine(_root, Project);
+        var copy = Directory.CreateDirectory(Path.Combine(parent, project, "Properties")).Parent!.FullName;
+        var original = Path.Combine(_root, project);
         var files = Directory
-            .GetFiles(original)
-            .Concat(Directory.GetFiles(Path.Combine(original, "Properties")));
+            .GetDirectories(original, "Properties")
+            .Append(original)
+            .SelectMany(Directory.GetFiles);
 
         foreach (var file in files)
         {
