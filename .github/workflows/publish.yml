@@ -31,11 +31,11 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The version of the packages comes from the tag.
           persist-credentials: false
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 11.0.x
         env:
@@ -66,7 +66,7 @@ jobs:
     env:
       RUNTIME: ${{ matrix.runtime }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The version of the packages comes from the tag.
           persist-credentials: false
@@ -78,7 +78,7 @@ jobs:
           apt-get install -y -q --no-install-recommends clang libicu72 zlib1g-dev
       # In the default folder, one of the runner's own SDKs could be chosen instead. Only the shell knows the path inside a container.
       - run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 11.0.x
       - run: dotnet pack tools/Swim.Cli -o artifacts/packages
@@ -146,7 +146,7 @@ jobs:
         with:
           name: release
           path: packages
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 11.0.x
       - uses: NuGet/login@v1

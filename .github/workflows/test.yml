@@ -42,11 +42,11 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The version of the packages comes from the history.
           persist-credentials: false
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: ${{ matrix.sdk }}
         env:
@@ -77,11 +77,11 @@ jobs:
           --health-cmd "/opt/mssql-tools18/bin/sqlcmd -C -b -S localhost -U sa -P Only-for-tests-1 -Q 'SELECT 1'"
           --health-interval 5s --health-timeout 10s --health-retries 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The version of the packages comes from the history.
           persist-credentials: false
-      - uses: actions/setup-dotnet@v5
+      - uses: actions/setup-dotnet@v6
         with:
           dotnet-version: 11.0.x
         env:
