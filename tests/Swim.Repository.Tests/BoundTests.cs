@@ -59,7 +59,6 @@ public sealed class BoundTests
         "SwimService.Stopping.cs: Task.WhenAll(_databases.Select(one=>one.DisposeAsync().AsTask()))",
         "NodeMessenger.Transmitting.cs: ending",
         "TestWaits.cs: advance()",
-        "SrvRecords.cs: Task.WhenAll(AskAsync(AddressFamily.InterNetwork,QueryType.A),AskAsync(AddressFamily.InterNetworkV6,QueryType.AAAA))",
         // It has completed.
         "Extension.cs: ended.GetAwaiter().GetResult()",
         "ReadinessCheck.cs: run",

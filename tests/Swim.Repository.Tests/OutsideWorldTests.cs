@@ -21,7 +21,6 @@ public sealed class OutsideWorldTests
             "Swim.ServiceDiscovery/.",
             "Swim.Yarp/Sending",
         ],
-        ["DnsClient"] = ["Swim.Host/Sockets"],
         ["System.Net.Dns"] = ["Swim.Host/Sockets", "Swim.ServiceDiscovery/."],
         ["System.Net.Http"] =
         [
@@ -66,7 +65,7 @@ public sealed class OutsideWorldTests
             "Swim.Web/SignalR",
             "Swim.Yarp/Telemetry",
         ],
-        ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal"],
+        ["System.Diagnostics.Stopwatch"] = ["Swim.Cli/Demo", "Swim.Cli/Terminal", "Swim.Host/Sockets"],
     };
 
     private static readonly string[] UsersOfAspNetCore =

@@ -103,6 +103,10 @@ public sealed record SeedAddress
     /// <summary>Returns the seed address in the format that <see cref="Parse"/> accepts.</summary>
     public override string ToString() => Port == 0 ? Host : $"{Host}:{Port}";
 
+    /// <summary>Returns the name of an SRV record's target for logs and hints. A name server can put any bytes into the host.</summary>
+    internal static SeedAddress OfTarget(string host, int port) =>
+        new(PrintableText.Of(host), port, literal: null);
+
     private static SeedAddress ParseService(string text)
     {
         if (text.Contains(':'))

@@ -38,15 +38,15 @@ internal static class Errands
                 var seeds = await WithinAsync(ProviderPatience, read.Provider.GetSeedsAsync)
                     .ConfigureAwait(false);
                 return new ProvidedSeeds([.. seeds], null);
-            case LookUp { Seed: { Port: 0 } seed }:
+            case LookUp { Seed: { Port: 0 } seed, Family: var family }:
                 return await SrvRecords
-                    .ResolveAsync(seed.Host, options.NameServer, stop)
+                    .ResolveAsync(seed.Host, family, options.NameServer, stop)
                     .ConfigureAwait(false);
             case LookUp { Seed: var seed }:
-                return (await LookUpAsync(seed.Host, stop).ConfigureAwait(false))
+                var endPoints = (await LookUpAsync(seed.Host, stop).ConfigureAwait(false))
                     .Where(address => !SwimNodeOptions.IsAny(address))
-                    .Select(address => new IPEndPoint(address, seed.Port))
-                    .ToList();
+                    .Select(address => new IPEndPoint(address, seed.Port));
+                return ResolvedSeed.Of(seed, [.. endPoints]);
             default:
                 var ask = (AnswerQuery)errand;
                 return await WithinAsync(ask.Timeout, token => ask.Handler(ask.Query, token))

@@ -20,10 +20,9 @@ internal static class LateAssemblies
             typeof(System.IO.Compression.DeflateStream),
             typeof(System.Linq.AsyncEnumerable),
             typeof(System.Net.Dns),
-            typeof(DnsClient.LookupClient),
-            // DnsClient needs these two.
+            // DnsResolver needs this one for the ids of its queries.
+            typeof(System.Security.Cryptography.RandomNumberGenerator),
             typeof(System.Net.NetworkInformation.NetworkInterface),
-            typeof(System.Diagnostics.TraceSource),
         ];
         GC.KeepAlive(types);
     }

@@ -1,6 +1,6 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using DnsClient;
 
 namespace Swim.Host;
 
@@ -10,137 +10,137 @@ namespace Swim.Host;
 /// </summary>
 internal static class SrvRecords
 {
-    // More than a cluster needs as seeds. Each target may take a lookup of its own.
-    private const int MaxTargets = 32;
+    // Each query needs a socket of its own.
+    private const int MaxTargetsAtOnce = 32;
 
-    // Longer answers may be fragmented and lost, so they come over TCP.
-    private const int MaxDatagramBytes = 1232;
+    // How much longer than the query for the records a query for addresses may take, so that a silent zone does not hold up the other targets.
+    // A fixed limit could expire before the resolver has passed over a name server that is down.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-
-    /// <summary>The endpoints of all records of that name.</summary>
+    /// <summary>Returns the endpoints of all records of that name, and the targets that have none.</summary>
     /// <param name="name">The name, from the service to the top of the domain: no search list applies.</param>
+    /// <param name="family">The family of the member's own address.</param>
     /// <param name="nameServer">Whom to ask; null for the name servers of the system.</param>
     /// <param name="cancellationToken">Cancels the lookup.</param>
-    /// <exception cref="SocketException">There are none, or no name server answers; the message says which.</exception>
-    public static async Task<IReadOnlyList<IPEndPoint>> ResolveAsync(
+    /// <exception cref="SocketException">There are no records, or no name server answers; the message says which.</exception>
+    public static async Task<ResolvedSeed> ResolveAsync(
         string name,
+        AddressFamily family,
         IPEndPoint? nameServer,
         CancellationToken cancellationToken
     )
     {
-        try
-        {
-            var client = Client(nameServer);
-            var records = await client
-                .QueryAsync(name, QueryType.SRV, cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
-
-            if (
-                records.Header.ResponseCode
-                is not (DnsHeaderResponseCode.NoError or DnsHeaderResponseCode.NotExistentDomain)
+        using var resolver = new DnsResolver(new() { Servers = nameServer is null ? [] : [nameServer] });
+        var startedAt = Stopwatch.GetTimestamp();
+        var (records, fault) = await QueryAsync(
+                token => resolver.ResolveSrvAsync(name, token),
+                Timeout.InfiniteTimeSpan,
+                cancellationToken
             )
-            {
-                throw Failure(SocketError.TryAgain, $"the name server answers {records.Header.ResponseCode}");
-            }
+            .ConfigureAwait(false);
+        var timeout = Stopwatch.GetElapsedTime(startedAt) + Patience;
 
-            // A target "." says that the service is not there.
-            var targets = DnsQueryExtensions
-                .ResolveServiceProcessResult(records)
-                .Where(target => target.Port != 0 && target.HostName != ".")
-                .Take(MaxTargets)
-                .ToArray();
+        // A target "." says that the service is not there.
+        var targets = records.Where(record => record.Port != 0 && record.Target is not ("." or "")).ToArray();
 
-            if (targets.Length == 0)
-            {
-                throw Failure(SocketError.NoData, "it has no SRV records");
-            }
-
-            var endPoints = await Task.WhenAll(
-                    targets.Select(target => ResolveAsync(client, target, cancellationToken))
-                )
-                .ConfigureAwait(false);
-
-            return endPoints.Any(found => found.Length > 0)
-                ? [.. endPoints.SelectMany(found => found).Distinct()]
-                : throw Failure(
-                    SocketError.NoData,
-                    $"no host in its SRV records has an address, such as {targets[0].HostName}"
-                );
-        }
-        catch (Exception exception) when (exception is not SocketException)
+        if (targets.Length == 0)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-
-            // The message of the library has the id of the query, which would make each repetition news to the log.
-            var reason = exception is DnsResponseException failed ? $"{failed.Code}" : exception.Message;
-            throw Failure(SocketError.TryAgain, $"the name servers cannot be asked: {reason}");
+            throw fault is null
+                ? new SocketException((int)SocketError.NoData, "it has no SRV records")
+                : new SocketException((int)SocketError.TryAgain, fault);
         }
+
+        List<ResolvedSeed> found = [];
+
+        foreach (var batch in targets.Chunk(MaxTargetsAtOnce))
+        {
+            var lookups = batch.Select(one =>
+                ResolveAsync(resolver, one, family, timeout, cancellationToken)
+            );
+            found.AddRange(await Task.WhenAll(lookups).WaitAsync(cancellationToken).ConfigureAwait(false));
+        }
+
+        return new(
+            [.. found.SelectMany(one => one.EndPoints).Distinct()],
+            [.. found.SelectMany(one => one.Unresolved)]
+        );
     }
 
-    /// <summary>The endpoints of one record. Name servers often send some of its addresses along with it.</summary>
-    private static async Task<IPEndPoint[]> ResolveAsync(
-        LookupClient client,
-        ServiceHostEntry target,
+    /// <summary>Resolves the target of one record. Name servers often send its addresses along with the record.</summary>
+    private static async Task<ResolvedSeed> ResolveAsync(
+        DnsResolver resolver,
+        SrvRecord target,
+        AddressFamily family,
+        TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        var found = await Task.WhenAll(
-                AskAsync(AddressFamily.InterNetwork, QueryType.A),
-                AskAsync(AddressFamily.InterNetworkV6, QueryType.AAAA)
-            )
-            .ConfigureAwait(false);
-        var addresses = found.SelectMany(family => family).Union(target.AddressList);
+        var endPoints = EndPointsOf(target.Addresses);
 
-        return
-        [
-            .. addresses
-                .Where(address => !SwimNodeOptions.IsAny(address))
-                .Select(address => new IPEndPoint(address, target.Port)),
-        ];
-
-        async Task<IEnumerable<IPAddress>> AskAsync(AddressFamily family, QueryType type)
+        if (endPoints.Any(endPoint => endPoint.AddressFamily == family))
         {
-            try
-            {
-                return Array.Exists(target.AddressList, address => address.AddressFamily == family)
-                    ? []
-                    : (
-                        await client
-                            .QueryAsync(target.HostName, type, cancellationToken: cancellationToken)
-                            .WaitAsync(Timeout, cancellationToken)
-                            .ConfigureAwait(false)
-                    )
-                        .Answers.AddressRecords()
-                        .Select(record => record.Address);
-            }
-            catch (Exception exception) when (exception is DnsResponseException or TimeoutException)
-            {
-                // A silent zone, or a server that ignores AAAA (RFC 4074), must not cost the other seeds.
-                return [];
-            }
+            return new(endPoints, []);
+        }
+
+        // The families are asked separately, because some name servers ignore queries for AAAA records (RFC 4074).
+        var otherFamily =
+            family == AddressFamily.InterNetwork ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
+        var answers = await Task.WhenAll(AskAsync(family), AskAsync(otherFamily))
+            .WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
+        var (own, other) = (answers[0], answers[1]);
+        endPoints = [.. endPoints, .. EndPointsOf([.. own.Records, .. other.Records])];
+
+        // R17.12: an address of the other family does not make up for a failure, because founding counts only the member's own family.
+        var fault = own.Fault ?? (endPoints is [] ? other.Fault : null);
+        var name = SeedAddress.OfTarget(target.Target, target.Port);
+        return fault is null && endPoints is not []
+            ? new(endPoints, [])
+            : new(
+                endPoints,
+                [new UnresolvedName(name, IsMissing: fault is null, fault ?? "it has no address")]
+            );
+
+        Task<Answer<AddressRecord>> AskAsync(AddressFamily asked) =>
+            QueryAsync(
+                token => resolver.ResolveAddressesAsync(target.Target, asked, token),
+                timeout,
+                cancellationToken
+            );
+
+        IPEndPoint[] EndPointsOf(IReadOnlyList<AddressRecord> records) =>
+            [
+                .. records
+                    .Where(record => !SwimNodeOptions.IsAny(record.Address))
+                    .Select(record => new IPEndPoint(record.Address, target.Port)),
+            ];
+    }
+
+    private static async Task<Answer<T>> QueryAsync<T>(
+        Func<CancellationToken, Task<DnsResult<T>>> query,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(timeout);
+
+        try
+        {
+            var result = await query(limit.Token).ConfigureAwait(false);
+            return result.ResponseCode is DnsResponseCode.NoError or DnsResponseCode.NxDomain
+                ? new(result.Records, Fault: null)
+                : new([], $"the name server answers {result.ResponseCode}");
+        }
+        catch (Exception exception)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return exception is TimeoutException or OperationCanceledException
+                ? new([], "no name server answers")
+                : new([], $"the name servers cannot be asked: {exception.Message}");
         }
     }
 
-    /// <summary>A client that reads the settings of the system anew, and remembers nothing: the caller asks seldom.</summary>
-    private static LookupClient Client(IPEndPoint? nameServer)
-    {
-        // Without servers the library would ask public ones, which need not know the names of this network.
-        NameServer[] servers = nameServer is null
-            ? [.. NameServer.ResolveNameServers(skipIPv6SiteLocal: true, fallbackToGooglePublicDns: false)]
-            : [new NameServer(nameServer)];
-
-        return servers.Length > 0
-            ? new LookupClient(
-                new LookupClientOptions(servers)
-                {
-                    UseCache = false,
-                    Timeout = Timeout,
-                    ExtendedDnsBufferSize = MaxDatagramBytes,
-                }
-            )
-            : throw Failure(SocketError.NoRecovery, "this machine has no name server");
-    }
-
-    private static SocketException Failure(SocketError error, string reason) => new((int)error, reason);
+    /// <summary>The records of a name, or else why the name servers have failed. A name that does not exist has no records and no fault.</summary>
+    private sealed record Answer<T>(IReadOnlyList<T> Records, string? Fault);
 }

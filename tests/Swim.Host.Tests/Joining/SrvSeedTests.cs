@@ -29,16 +29,20 @@ public sealed class SrvSeedTests : IDisposable
         [
             ("a.example.org", 7946),
             ("silent.example.org", 1),
-            ("b.example.org", 17946),
+            ("legacy.example.org", 17946),
         ];
         _names.Hosts["a.example.org"] = IPAddress.Parse("10.0.0.1");
-        _names.Hosts["b.example.org"] = IPAddress.Parse("10.0.0.2");
+        _names.Hosts["legacy.example.org"] = IPAddress.Parse("10.0.0.2");
 
-        var endPoints = await SrvRecords.ResolveAsync(Service, _names.EndPoint, Deadline.Token);
+        var found = await _names.ResolveAsync(Service);
 
         Assert.Equal(
             ["10.0.0.1:7946", "10.0.0.2:17946"],
-            endPoints.Select(endPoint => endPoint.ToString()).Order()
+            found.EndPoints.Select(endPoint => endPoint.ToString()).Order()
+        );
+        Assert.Equal(
+            [new(SeedAddress.Parse("silent.example.org:1"), IsMissing: false, "no name server answers")],
+            found.Unresolved
         );
     }
 
@@ -57,37 +61,40 @@ public sealed class SrvSeedTests : IDisposable
     }
 
     [Fact]
-    public async Task A_host_without_an_address_is_named()
+    public async Task R17_12_Targets_whose_lookups_fail_keep_a_member_from_founding()
     {
-        _names.Services[Service] = [("gone.example.org", 7946)];
-        var failure = await FailureAsync(_names.EndPoint);
-        Assert.Equal(SocketError.NoData, failure.SocketErrorCode);
-        Assert.Contains("gone.example.org", failure.Message);
+        await using var cluster = new TestCluster();
+        var node = cluster.Start(Options);
+        _names.Hosts["own.example.org"] = IPAddress.Loopback;
+        (string, int) own = ("own.example.org", node.LocalEndPoint.Port);
+        _names.Services[Service] = [own, ("a.failing.org", 7946), ("b.failing.org", 7946)];
+
+        var wait = await node.HintAsync(SwimHintKind.NotAdmitted);
+        Assert.Contains("a.failing.org:7946", wait.Text);
+        Assert.Contains("b.failing.org:7946", wait.Text);
+        Assert.True(node.IsJoining);
+
+        _names.Services[Service] = [own];
+        await node.WaitWhileJoiningAsync(Deadline.Token).Within("it founds a cluster");
     }
 
-    /// <summary>The port is that of a socket that was closed.</summary>
     [Fact]
-    public async Task A_name_server_that_does_not_run_is_a_failure_of_the_lookup_only()
+    public async Task A_member_joins_through_the_only_target_that_resolves()
     {
-        var stopped = new LoopbackNameServer();
-        var endPoint = stopped.EndPoint;
-        stopped.Dispose();
-        Assert.Contains("name server", (await FailureAsync(endPoint)).Message);
+        await using var cluster = new TestCluster();
+        var running = cluster.Start();
+        _names.Hosts["a.example.org"] = IPAddress.Loopback;
+        _names.Services[Service] =
+        [
+            ("failing.example.org", 7946),
+            ("gone.example.org", 7946),
+            ("a.example.org", running.LocalEndPoint.Port),
+        ];
+
+        var node = cluster.Start(Options);
+        await node.WaitWhileJoiningAsync(Deadline.Token).Within("it joins");
+        await node.SeesAsync(running);
+        var entries = await cluster.Log.UntilAsync(TestLog.SeedUnresolved, 2, "both targets are logged");
+        Assert.Equal("Seed gone.example.org:7946 cannot be resolved: it has no address", entries[1].Message);
     }
-
-    [Fact]
-    public async Task A_refusal_is_not_taken_for_a_lack_of_records() =>
-        Assert.Contains(
-            "answers Refused",
-            (
-                await Assert.ThrowsAsync<SocketException>(() =>
-                    SrvRecords.ResolveAsync("_swim._udp.refused.org", _names.EndPoint, Deadline.Token)
-                )
-            ).Message
-        );
-
-    private static Task<SocketException> FailureAsync(IPEndPoint nameServer) =>
-        Assert.ThrowsAsync<SocketException>(() =>
-            SrvRecords.ResolveAsync(Service, nameServer, Deadline.Token)
-        );
 }

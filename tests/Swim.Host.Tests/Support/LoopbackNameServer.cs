@@ -3,19 +3,31 @@ using System.Collections.Concurrent;
 
 namespace Swim.Host.Tests.Support;
 
-/// <summary>A name server on loopback with SRV and A records, which a test can change while it runs. It ignores "silent" names, and refuses "refused" ones.</summary>
+/// <summary>
+/// A name server on loopback with SRV, A and AAAA records, which a test can change while it runs. It ignores "silent" names, refuses "refused" ones, and
+/// fails for the A records of "failing" ones. It ignores queries for the AAAA records of "legacy" names.
+/// </summary>
 internal sealed class LoopbackNameServer : IDisposable
 {
     private const int HeaderLength = 12;
+    private const int MaxDatagramBytes = 512;
     private const ushort A = 1;
+    private const ushort Aaaa = 28;
     private const ushort Srv = 33;
 
-    private readonly UdpClient _socket = new(new IPEndPoint(IPAddress.Loopback, 0));
+    private readonly UdpClient _socket;
+    private readonly TcpListener _listener;
     private readonly Task _answering;
 
-    public LoopbackNameServer() => _answering = AnswerAsync();
+    public LoopbackNameServer()
+    {
+        Needs.Unix("a name server at another port than 53");
+        (_socket, _listener) = Bind();
+        EndPoint = (IPEndPoint)_listener.LocalEndpoint;
+        _answering = Task.WhenAll(ServeAsync(AnswerDatagramAsync), ServeAsync(AnswerStreamAsync));
+    }
 
-    public IPEndPoint EndPoint => (IPEndPoint)_socket.Client.LocalEndPoint!;
+    public IPEndPoint EndPoint { get; }
 
     /// <summary>The hosts and ports of each service.</summary>
     public ConcurrentDictionary<string, (string Host, int Port)[]> Services { get; } = new();
@@ -26,33 +38,78 @@ internal sealed class LoopbackNameServer : IDisposable
     /// <summary>Whether the addresses of hosts come along with the records of their service.</summary>
     public bool SendsAddressesAlong { get; set; }
 
+    /// <summary>Looks up a service as a member with an IPv4 address does.</summary>
+    public Task<ResolvedSeed> ResolveAsync(string service) =>
+        SrvRecords.ResolveAsync(service, AddressFamily.InterNetwork, EndPoint, Deadline.Token);
+
     public void Dispose()
     {
         _socket.Dispose();
+        _listener.Dispose();
         _answering.GetAwaiter().GetResult();
     }
 
-    private async Task AnswerAsync()
+    /// <summary>A port that is free for UDP may be in use for TCP.</summary>
+    private static (UdpClient, TcpListener) Bind()
     {
-        while (true)
+        for (var attempt = 1; ; attempt++)
         {
+            var socket = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+            var listener = new TcpListener((IPEndPoint)socket.Client.LocalEndPoint!);
+
             try
             {
-                var query = await _socket.ReceiveAsync(Deadline.Token);
-
-                if (query.Buffer.AsSpan().IndexOf("silent"u8) < 0)
-                {
-                    await _socket.SendAsync(Answer(query.Buffer), query.RemoteEndPoint, Deadline.Token);
-                }
+                listener.Start();
+                return (socket, listener);
             }
-            catch (Exception exception) when (exception is ObjectDisposedException or SocketException)
+            catch (SocketException) when (attempt < 20)
             {
-                return;
+                socket.Dispose();
+                listener.Dispose();
             }
         }
     }
 
-    private byte[] Answer(byte[] query)
+    private static async Task ServeAsync(Func<Task> answer)
+    {
+        try
+        {
+            while (true)
+            {
+                await answer();
+            }
+        }
+        catch (Exception exception) when (exception is InvalidOperationException or SocketException)
+        {
+            // The server has been disposed.
+        }
+    }
+
+    private async Task AnswerDatagramAsync()
+    {
+        var query = await _socket.ReceiveAsync(Deadline.Token);
+
+        if (Answer(query.Buffer, MaxDatagramBytes) is { } answer)
+        {
+            await _socket.SendAsync(answer, query.RemoteEndPoint, Deadline.Token);
+        }
+    }
+
+    private async Task AnswerStreamAsync()
+    {
+        using var client = await _listener.AcceptTcpClientAsync(Deadline.Token);
+        var (stream, length) = (client.GetStream(), new byte[2]);
+        await stream.ReadExactlyAsync(length, Deadline.Token);
+        var query = new byte[BinaryPrimitives.ReadUInt16BigEndian(length)];
+        await stream.ReadExactlyAsync(query, Deadline.Token);
+        var answer = Answer(query, ushort.MaxValue)!;
+        await stream.WriteAsync(
+            (byte[])[(byte)(answer.Length >> 8), (byte)answer.Length, .. answer],
+            Deadline.Token
+        );
+    }
+
+    private byte[]? Answer(byte[] query, int maxBytes)
     {
         var name = new List<string>();
         var at = HeaderLength;
@@ -64,36 +121,40 @@ internal sealed class LoopbackNameServer : IDisposable
 
         var host = string.Join('.', name);
         var type = BinaryPrimitives.ReadUInt16BigEndian(query.AsSpan(at + 1));
-        var targets = type == Srv ? Services.GetValueOrDefault(host, []) : [];
-        byte[][] answers = type == A ? Addresses(host) : [.. targets.Select(to => Service(host, to))];
-        byte[][] along = SendsAddressesAlong ? [.. targets.SelectMany(to => Addresses(to.Host))] : [];
 
-        // The identifier, "an answer without errors", and how many questions and records follow.
-        byte[] header =
-        [
-            .. query[..2],
-            0x81,
-            (byte)(host.Contains("refused") ? 0x85 : 0x80),
-            0,
-            1,
-            0,
-            (byte)answers.Length,
-            0,
-            0,
-            0,
-            (byte)along.Length,
-        ];
-        return
-        [
-            .. header,
-            .. query[HeaderLength..(at + 5)],
-            .. answers.SelectMany(record => record),
-            .. along.SelectMany(record => record),
-        ];
+        if (host.Contains("silent") || (host.Contains("legacy") && type == Aaaa))
+        {
+            return null;
+        }
+
+        var code =
+            host.Contains("refused") ? DnsResponseCode.Refused
+            : host.Contains("failing") && type == A ? DnsResponseCode.ServerFailure
+            : Hosts.ContainsKey(host) || Services.ContainsKey(host) ? DnsResponseCode.NoError
+            : DnsResponseCode.NxDomain;
+        var targets = type == Srv ? Services.GetValueOrDefault(host, []) : [];
+        byte[][] answers = type == Srv ? [.. targets.Select(to => Service(host, to))] : Addresses(host, type);
+        byte[][] along = SendsAddressesAlong ? [.. targets.SelectMany(to => Addresses(to.Host, A))] : [];
+        var whole = Message(isTruncated: false, answers, along);
+        return whole.Length <= maxBytes ? whole : Message(isTruncated: true, [], []);
+
+        // The header has the identifier, the flags, and how many questions and records follow.
+        byte[] Message(bool isTruncated, byte[][] records, byte[][] additional) =>
+            [
+                .. query[..2],
+                (byte)(isTruncated ? 0x83 : 0x81),
+                (byte)(0x80 | (int)code),
+                .. (byte[])[0, 1, 0, (byte)records.Length, 0, 0, 0, (byte)additional.Length],
+                .. query[HeaderLength..(at + 5)],
+                .. records.Concat(additional).SelectMany(record => record),
+            ];
     }
 
-    private byte[][] Addresses(string host) =>
-        Hosts.TryGetValue(host, out var address) ? [Record(host, A, address.GetAddressBytes())] : [];
+    private byte[][] Addresses(string host, ushort type) =>
+        Hosts.TryGetValue(host, out var address)
+        && type == (address.AddressFamily == AddressFamily.InterNetwork ? A : Aaaa)
+            ? [Record(host, type, address.GetAddressBytes())]
+            : [];
 
     /// <summary>Priority and weight 1, the port and the host.</summary>
     private static byte[] Service(string name, (string Host, int Port) target) =>
@@ -105,7 +166,7 @@ internal sealed class LoopbackNameServer : IDisposable
 
     private static byte[] Name(string name) =>
         [
-            .. name.Split('.')
+            .. name.Split('.', StringSplitOptions.RemoveEmptyEntries)
                 .SelectMany(label => (byte[])[(byte)label.Length, .. Encoding.ASCII.GetBytes(label)]),
             0,
         ];

@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace Swim.Host;
 
 /// <summary>
@@ -114,23 +112,26 @@ internal sealed class JoinRequests(HostedMember member) : Feature
     {
         if (attempt.Seed.Literal is { } literal)
         {
-            OnResolved(attempt, [literal], null);
+            OnResolved(attempt, new([literal], []));
         }
         else
         {
-            member.Begin(new LookUp(attempt.Seed), (found, fault) => OnResolved(attempt, found ?? [], fault));
+            member.Begin(new LookUp(attempt.Seed, member.Identity.EndPoint.AddressFamily), (found, fault) =>
+                OnResolved(attempt, found ?? ResolvedSeed.Failed(attempt.Seed, fault!))
+            );
         }
     }
 
-    private void OnResolved(Attempt attempt, IReadOnlyList<IPEndPoint> found, Exception? fault)
+    private void OnResolved(Attempt attempt, ResolvedSeed found)
     {
         var others = found
-            .Select(NodeIdentity.Unknown)
+            .EndPoints.Select(NodeIdentity.Unknown)
             .Where(one => !one.HasSameAddress(member.Identity))
             .ToList();
         attempt.Addresses = [.. others.Where(member.Networks.Allows).Take(MaxAddressesOfSeed)];
         attempt.Failure =
-            found.Count == 0 ? $"{attempt.Seed} cannot be resolved. {fault?.Message}".TrimEnd()
+            others.Count == 0 && found.Unresolved is [var first, ..]
+                ? $"{first.Name} cannot be resolved. {first.Reason}"
             : others.Count == 0 ? $"{attempt.Seed} is this member itself."
             : attempt.Addresses.Count == 0 ? $"{attempt.Seed} is outside AllowedNetworks ({member.Networks})."
             : null;

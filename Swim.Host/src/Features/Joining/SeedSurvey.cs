@@ -81,9 +81,9 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
         && !System.Net.IPAddress.IsLoopback(address.EndPoint.Address)
         && address.AddressBits != member.Identity.AddressBits;
 
-    private ListedSeed SeedNamed(SeedAddress name) =>
+    private ListedSeed SeedNamed(UnresolvedName name) =>
         new(
-            $"{name}",
+            $"{name.Name}",
             !Lookups.IsVacant(name) ? SeedStanding.Unknown
                 : Infers && isPatienceOver ? SeedStanding.Vacant
                 : SeedStanding.SeemsVacant

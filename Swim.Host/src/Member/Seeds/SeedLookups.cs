@@ -10,7 +10,34 @@ internal sealed record ReadSeeds(ISeedProvider Provider) : Errand<ProvidedSeeds>
 internal sealed record ProvidedSeeds(IReadOnlyList<SeedAddress>? Seeds, string? Fault);
 
 /// <summary>Asks the name servers for the endpoints of a seed.</summary>
-internal sealed record LookUp(SeedAddress Seed) : Errand<IReadOnlyList<IPEndPoint>>;
+/// <param name="Family">The family of the member's own address.</param>
+internal sealed record LookUp(SeedAddress Seed, AddressFamily Family) : Errand<ResolvedSeed>;
+
+/// <summary>The endpoints of a seed, and the names that have given none: the seed itself, or targets of its SRV records.</summary>
+internal sealed record ResolvedSeed(
+    IReadOnlyList<IPEndPoint> EndPoints,
+    IReadOnlyList<UnresolvedName> Unresolved
+)
+{
+    /// <summary>Returns the result for a name whose lookup has succeeded.</summary>
+    public static ResolvedSeed Of(SeedAddress seed, IReadOnlyList<IPEndPoint> endPoints) =>
+        new(
+            endPoints,
+            endPoints is [] ? [new UnresolvedName(seed, IsMissing: true, "it has no address")] : []
+        );
+
+    /// <summary>Returns the result of a lookup that has ended with an exception.</summary>
+    public static ResolvedSeed Failed(SeedAddress seed, Exception fault)
+    {
+        var isMissing =
+            fault is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };
+        return new([], [new UnresolvedName(seed, isMissing, fault.Message)]);
+    }
+}
+
+/// <summary>R17.12: a name without addresses, which counts as one seed.</summary>
+/// <param name="IsMissing">Whether a name server has said that the name has no addresses. Otherwise the lookup has failed.</param>
+internal sealed record UnresolvedName(SeedAddress Name, bool IsMissing, string Reason);
 
 /// <summary>Looks up the endpoints of all seeds for the <see cref="SeedStates"/>. A provider or a name server that answers late, or never, holds up no other seed.</summary>
 /// <param name="given">The seeds that no provider is asked for.</param>
@@ -21,11 +48,10 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     );
     private readonly HashSet<ISeedProvider> _reading = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<ISeedProvider> _failed = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<SeedAddress, IReadOnlyList<IPEndPoint>> _names = [];
+    private readonly Dictionary<SeedAddress, ResolvedSeed> _names = [];
     private readonly HashSet<Errand> _pending = [];
 
-    // The names of which a name server has last said that they do not exist, and the providers whose last answer was a failure.
-    private readonly HashSet<SeedAddress> _missing = [];
+    // The providers whose last answer was a failure.
     private readonly HashSet<ISeedProvider> _outdated = new(ReferenceEqualityComparer.Instance);
     private int _changes;
 
@@ -54,9 +80,10 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
                 .Where(seed => !seed.HasSameAddress(member.Instance.Identity)),
         ];
 
-    public IEnumerable<SeedAddress> UnresolvedNames => All.Where(IsUnresolved);
+    public IEnumerable<UnresolvedName> UnresolvedNames =>
+        All.SelectMany(seed => _names.GetValueOrDefault(seed)?.Unresolved ?? []).DistinctBy(one => one.Name);
 
-    public string[] Unresolved => [.. UnresolvedNames.Select(seed => $"{seed}")];
+    public string[] Unresolved => [.. UnresolvedNames.Select(one => $"{one.Name}")];
 
     /// <summary>Whether the seeds can change, because they include a name or a provider.</summary>
     public bool CanChange =>
@@ -70,7 +97,7 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     public string[] FailedProviders => [.. _failed.Select(provider => provider.GetType().Name)];
 
     /// <summary>Whether a name or a provider has failed, so that there may be further seeds.</summary>
-    public bool HasFailed => _failed.Count > 0 || All.Any(IsUnresolved);
+    public bool HasFailed => _failed.Count > 0 || UnresolvedNames.Any();
 
     /// <summary>Whether this member's own address is among the seeds.</summary>
     public bool NamesSelf =>
@@ -83,7 +110,9 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     public bool AreAllKnown =>
         member.Options.SeedProviders.All(provider =>
             _provided.GetValueOrDefault(provider) is { Seeds.Count: > 0, Fault: null }
-        ) && All.All(seed => EndPointsOf(seed).Count > 0);
+        )
+        && All.All(seed => EndPointsOf(seed).Count > 0)
+        && !UnresolvedNames.Any();
 
     private IEnumerable<SeedAddress> All =>
         given
@@ -94,7 +123,7 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         given.Where(member.Options.Seeds.Contains).Union(_provided.Values.SelectMany(last => last.Seeds!));
 
     private bool IsOwnNameResolved =>
-        _names.Values.Any(found => found.Contains(member.Instance.Identity.EndPoint));
+        _names.Values.Any(found => found.EndPoints.Contains(member.Instance.Identity.EndPoint));
 
     /// <summary>Whether the member's socket can send to the family of an address.</summary>
     public bool CanSendTo(IPEndPoint seed) =>
@@ -122,7 +151,7 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     /// Whether a name server has shown that no instance has this name. The member's own name must be among the seeds and resolve, which rules out a wrong
     /// domain or name server.
     /// </summary>
-    public bool IsVacant(SeedAddress name) => _missing.Contains(name) && IsOwnNameResolved;
+    public bool IsVacant(UnresolvedName name) => name.IsMissing && IsOwnNameResolved;
 
     /// <summary>What a provider is reading now may be out of date.</summary>
     public void ProviderChanged() => _changes++;
@@ -130,7 +159,6 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     public void Refresh()
     {
         _names.Keys.Except(All).ToList().ForEach(gone => _names.Remove(gone));
-        _missing.IntersectWith(_names.Keys);
         Array.ForEach(given, Resolve);
         member.Options.SeedProviders.ToList().ForEach(Read);
     }
@@ -142,7 +170,7 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         && MemberRemovals.IsRemovedAt(member.Snapshot, NodeIdentity.Unknown(address));
 
     private IReadOnlyList<IPEndPoint> EndPointsOf(SeedAddress seed) =>
-        seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed) ?? [];
+        seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed)?.EndPoints ?? [];
 
     private void Read(ISeedProvider provider)
     {
@@ -192,13 +220,16 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 
     private void Resolve(SeedAddress seed)
     {
-        var errand = new LookUp(seed);
+        var errand = new LookUp(seed, member.Identity.EndPoint.AddressFamily);
 
         if (_pending.Contains(errand))
         {
             // No answer since the last round is as bad as a refusal.
-            _names.TryAdd(seed, []);
-            _missing.Remove(seed);
+            var last = _names.GetValueOrDefault(seed) ?? ResolvedSeed.Failed(seed, new TimeoutException());
+            _names[seed] = last with
+            {
+                Unresolved = [.. last.Unresolved.Select(one => one with { IsMissing = false })],
+            };
         }
         else if (seed.Literal is null)
         {
@@ -206,25 +237,26 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
             member.Begin(errand, Ended);
         }
 
-        void Ended(IReadOnlyList<IPEndPoint>? found, Exception? fault)
+        void Ended(ResolvedSeed? found, Exception? fault)
         {
             _pending.Remove(errand);
-            var before = _names.GetValueOrDefault(seed, []);
+            var before = EndPointsOf(seed);
+            found ??= ResolvedSeed.Failed(seed, fault!);
 
             // If a name has addresses of both families, those that the member cannot ask are only further names of the same instances.
-            _names[seed] = found?.Any(CanSendTo) == true ? [.. found.Where(CanSendTo)] : found ?? [];
-            var isMissing = fault is null
-                ? _names[seed] is []
-                : fault
-                    is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };
-            _ = isMissing ? _missing.Add(seed) : _missing.Remove(seed);
+            _names[seed] = found.EndPoints.Any(CanSendTo)
+                ? found with
+                {
+                    EndPoints = [.. found.EndPoints.Where(CanSendTo)],
+                }
+                : found;
 
-            if (fault is not null)
+            foreach (var (name, _, reason) in found.Unresolved)
             {
-                Log.SeedUnresolved(member.Repeats, seed, fault.Message);
+                Log.SeedUnresolved(member.Repeats, name, reason);
             }
 
-            OnAnswer(_names[seed].Except(before).Any());
+            OnAnswer(EndPointsOf(seed).Except(before).Any());
         }
     }
 
@@ -241,6 +273,4 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 
         Answered?.Invoke(isNew);
     }
-
-    private bool IsUnresolved(SeedAddress seed) => _names.GetValueOrDefault(seed) is [];
 }

@@ -80,14 +80,11 @@ public sealed class FaultySourceTests
     [Trait("Tier", "Long")]
     public async Task A_silent_name_server_is_reported_in_the_same_words_each_time()
     {
-        using var silent = new RawPeer();
-        var faults = await Task.WhenAll(AskAsync(), AskAsync());
-        Assert.All(faults, fault => Assert.EndsWith("cannot be asked: ConnectionTimeout", fault.Message));
-
-        Task<SocketException> AskAsync() =>
-            Assert.ThrowsAsync<SocketException>(() =>
-                SrvRecords.ResolveAsync("_swim._udp.example.org", silent.EndPoint, Deadline.Token)
-            );
+        using var names = new LoopbackNameServer();
+        var fault = await Assert.ThrowsAsync<SocketException>(() =>
+            names.ResolveAsync("_swim._udp.silent.org")
+        );
+        Assert.Equal("no name server answers", fault.Message);
     }
 
     private sealed class Mute : ISeedProvider
