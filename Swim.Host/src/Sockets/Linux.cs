@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swim.Host;
 
-/// <summary>What .NET has no call for: the source address of a datagram, the end of a TCP packet, the ICMP error of a socket, and the owner and type of a file.</summary>
+/// <summary>What .NET has no call for: the source address of a datagram, the end of a TCP packet, the ICMP error of a socket, and the owner of a file.</summary>
 internal static unsafe partial class Linux
 {
     /// <summary>The control message IP_PKTINFO or IPV6_PKTINFO with a source address.</summary>
@@ -87,11 +87,7 @@ internal static unsafe partial class Linux
     public static bool TryCopyGroup(string from, SafeFileHandle to) =>
         StatusOf(from) is { } status && ChangeOwner(to, owner: uint.MaxValue, status.Group) == 0;
 
-    /// <summary>Whether it is a plain file, and no device or pipe; null if the system does not tell.</summary>
-    public static bool? IsRegular(string path) =>
-        StatusOf(path) is { } status ? status.Mode >> 12 == 8 : null;
-
-    private static (uint Links, uint Owner, uint Group, ushort Mode)? StatusOf(string path)
+    private static (uint Links, uint Owner, uint Group)? StatusOf(string path)
     {
         const int CurrentFolder = -100;
         const uint UpToGroup = 0x1F;
@@ -102,7 +98,7 @@ internal static unsafe partial class Linux
         try
         {
             return Status(CurrentFolder, path, 0, UpToGroup, status) == 0
-                ? (status[4], status[5], status[6], *(ushort*)(status + 7))
+                ? (status[4], status[5], status[6])
                 : null;
         }
         catch (EntryPointNotFoundException)

@@ -68,8 +68,8 @@ internal sealed class RecordingFiles(SwimNodeOptions options)
 
         foreach (var path in new[] { _path, kept }.Where(File.Exists))
         {
-            // Opening a pipe would wait, and /dev/null must not be renamed.
-            if (new FileInfo(TextFile.Target(path)).Length == 0 && !PlainFile.Exists(path))
+            // Reading a pipe would wait, and /dev/null must not be renamed.
+            if (new FileInfo(TextFile.Target(path)).Length == 0 && !IsRegularFile(path))
             {
                 throw new IOException($"{path} exists, and is no plain file.");
             }
@@ -95,6 +95,13 @@ internal sealed class RecordingFiles(SwimNodeOptions options)
             File.Move(_path, kept, overwrite: isBounded);
             Log.RecordingKept(options.CreateLogger(), kept);
         }
+    }
+
+    /// <summary>Opens the file for writing too, because opening a pipe only for reading would wait for a writer.</summary>
+    private static bool IsRegularFile(string path)
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        return file.Type == FileHandleType.RegularFile;
     }
 
     /// <summary>At any time the disk has no more than the bound, and what was just recorded is in one of the two files.</summary>

@@ -16,33 +16,21 @@ public sealed class PlainFileTests : NodeTests
         Assert.NotEmpty(ReplayedNode.Of(Folder["node"]).Steps);
     }
 
-    [Fact]
-    public void An_empty_file_is_plain_without_statx()
-    {
-        File.WriteAllText(Folder["empty"], "");
-        Assert.True(PlainFile.ExistsWithoutStatx(Folder["empty"]));
-    }
-
-    [Fact]
-    public async Task A_pipe_and_a_link_to_a_device_are_not_plain_without_statx()
+    [Theory]
+    [InlineData("pipe")]
+    [InlineData("link")]
+    public async Task A_pipe_or_a_link_to_a_device_is_refused_without_a_wait(string name)
     {
         Needs.Unix("mkfifo and links");
-        using var mkfifo = Process.Start("mkfifo", [Folder["pipe"]]);
-        await mkfifo.WaitForExitAsync(Deadline.Token).Within("the pipe is made");
+        await Process
+            .RunAsync("mkfifo", [Folder["pipe"]], cancellationToken: Deadline.Token)
+            .Within("the pipe is made");
         File.CreateSymbolicLink(Folder["link"], "/dev/null");
+        var files = new RecordingFiles(TestCluster.Options with { RecordingPath = Folder[name] });
 
-        Assert.False(await Task.Run(() => PlainFile.ExistsWithoutStatx(Folder["pipe"])).Within("it returns"));
-        Assert.False(PlainFile.ExistsWithoutStatx(Folder["link"]));
+        var refusal = await Assert.ThrowsAsync<IOException>(() =>
+            Task.Run(() => files.Open(new())).Within("it returns")
+        );
+        Assert.Contains("is no plain file", refusal.Message);
     }
-
-    [Theory]
-    [InlineData(@"\\.\NUL", true)]
-    [InlineData(@"\\.\pipe\swim", true)]
-    [InlineData(@"\\server\share\node", false)]
-    [InlineData(@"C:\dev\node", false)]
-    [InlineData("/dev/null", true)]
-    [InlineData("/dev/shm/node", false)]
-    [InlineData("/development/node", false)]
-    public void Devices_are_known_by_their_folder(string path, bool isDevice) =>
-        Assert.Equal(isDevice, PlainFile.IsAmongDevices(path));
 }

@@ -104,7 +104,11 @@ public sealed class FileTests : IDisposable
         const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead;
         File.WriteAllText(_folder["real"], "what was there");
         File.SetUnixFileMode(_folder["real"], Mode);
-        System.Diagnostics.Process.Start("ln", [kindOfLink, _folder["real"], _folder["link"]]).WaitForExit();
+        System.Diagnostics.Process.Run(
+            "ln",
+            [kindOfLink, _folder["real"], _folder["link"]],
+            timeout: Deadline.Generous
+        );
         TextFile.Replace(_folder["link"], ["new"]);
         Assert.Equal(["new\n", "new\n"], Directory.GetFiles(_folder["."]).Select(File.ReadAllText));
         Assert.Equal(Mode, File.GetUnixFileMode(_folder["real"]));
@@ -154,16 +158,5 @@ public sealed class FileTests : IDisposable
         File.CreateSymbolicLink(_folder["current/keys"], "../keys");
         TextFile.Replace(_folder["current/keys"], ["new"]);
         Assert.Equal("new\n", File.ReadAllText(_folder["releases/keys"]));
-    }
-
-    [Fact]
-    public async Task A_pipe_is_not_taken_for_an_earlier_recording()
-    {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "It needs mkfifo.");
-        await System.Diagnostics.Process.Start("mkfifo", [_folder["pipe"]]).WaitForExitAsync(Deadline.Token);
-        var files = new RecordingFiles(TestCluster.Options with { RecordingPath = _folder["pipe"] });
-        await Assert.ThrowsAsync<IOException>(() =>
-            Task.Run(() => files.Open(new())).Within("it is refused")
-        );
     }
 }
