@@ -176,9 +176,9 @@ internal sealed class Messenger
     }
 
     /// <summary>Routes the application's publishes, which have waited until the member was admitted or has left.</summary>
-    public void AdmissionDecided(bool isAdmitted)
+    public void AdmissionDecided(AdmissionOutcome outcome)
     {
-        _state.IsAdmitted = isAdmitted;
+        _state.Admission = outcome;
         Transmissions.RouteWaiting();
     }
 

@@ -30,7 +30,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
     private const int MaxWaitingSegments = 1024;
 
     private OwnFacts? _told;
-    private bool? _toldAdmitted;
+    private AdmissionOutcome _toldAdmission;
     private int _waitingSegments;
     private MemberOffer? _undeclared;
     private volatile MemberOffer? _published;
@@ -185,12 +185,12 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
     private void TellAdmission(Life life)
     {
         var isDecided = life.HasJoined && (life.IsDefunct || (life.IsAdmitted && !life.HoldsWrites));
+        var outcome = life.IsAdmitted ? AdmissionOutcome.Admitted : AdmissionOutcome.LeftFirst;
 
-        if (isDecided && life.IsAdmitted != _toldAdmitted)
+        if (isDecided && outcome != _toldAdmission)
         {
-            var isAdmitted = life.IsAdmitted;
-            _toldAdmitted = isAdmitted;
-            post(messenger => messenger.AdmissionDecided(isAdmitted));
+            _toldAdmission = outcome;
+            post(messenger => messenger.AdmissionDecided(outcome));
         }
     }
 

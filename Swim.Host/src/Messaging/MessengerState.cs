@@ -2,6 +2,17 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Host;
 
+/// <summary>How the member's wait for admission has ended (R17.12), which decides what becomes of the application's publishes.</summary>
+internal enum AdmissionOutcome
+{
+    /// <summary>The member waits for admission, or for the offers of its peers.</summary>
+    Pending,
+    Admitted,
+
+    /// <summary>The member has left before it was admitted.</summary>
+    LeftFirst,
+}
+
 /// <summary>What all parts of a <see cref="Messenger"/> share: the options, the clock, the known processes, and whether it has joined or is stopping.</summary>
 internal sealed class MessengerState(
     MessagingOptions options,
@@ -42,8 +53,7 @@ internal sealed class MessengerState(
 
     public bool HasJoined { get; set; }
 
-    /// <summary>Whether the member is admitted (R17.12); null while it waits for that or for the offers of its peers, and false if it has left first.</summary>
-    public bool? IsAdmitted { get; set; }
+    public AdmissionOutcome Admission { get; set; }
 
     public bool IsStopping { get; set; }
 

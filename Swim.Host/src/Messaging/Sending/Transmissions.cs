@@ -153,14 +153,14 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
         };
 
     private bool WaitsForJoin(Transmission transmission) =>
-        !state.HasJoined || (state.IsAdmitted is null && LacksAdmission(transmission));
+        !state.HasJoined || (state.Admission == AdmissionOutcome.Pending && LacksAdmission(transmission));
 
     /// <summary>
     /// Whether a publish could succeed without reaching a cluster that runs elsewhere. A send or a call fails if its receiver is unknown, and a feature
     /// repairs its own gaps.
     /// </summary>
     private bool LacksAdmission(Transmission transmission) =>
-        state.IsAdmitted != true
+        state.Admission != AdmissionOutcome.Admitted
         && transmission.Kind == RecordKind.Published
         && !messenger.Publications.IsOfFeature(transmission.Name);
 
