@@ -24,7 +24,7 @@ internal sealed record CacheSetup(CacheVariant Variant, int Instances, string? F
 [JsonDerivedType(typeof(Watch), nameof(Watch))]
 [JsonDerivedType(typeof(ReadCompilingMs), nameof(ReadCompilingMs))]
 [JsonDerivedType(typeof(MeasureHits), nameof(MeasureHits))]
-internal abstract record CacheCommand
+internal closed record CacheCommand
 {
     public sealed record GetReady : CacheCommand;
 

@@ -58,7 +58,7 @@ internal sealed class InstanceProgram(ICacheInstance cache)
             CacheCommand.Remove(var startAt) => Remove(startAt),
             CacheCommand.Watch(var round, var startAt) => Watch(round, startAt),
             CacheCommand.MeasureHits => LocalHits.Measure(((SwimCacheInstance)cache).Cache),
-            _ => JitInfo.GetCompilationTime().TotalMilliseconds,
+            CacheCommand.ReadCompilingMs => JitInfo.GetCompilationTime().TotalMilliseconds,
         };
 
     private bool Fill(Round round)

@@ -97,7 +97,7 @@ internal sealed class DatabaseSeedProvider : ISeedProvider, IAsyncDisposable
                 $"The table {_options.TableName} may lack running instances, as after an outage of the database. This member gives them up to {_recoveryTime.TotalSeconds:0} s to renew their rows."
             ),
             Outcome.Listed listed when _clock.GetElapsedTime(listed.ReadAt) <= MaxAge => listed.Seeds,
-            _ => throw new InvalidOperationException(
+            Outcome.Listed or null => throw new InvalidOperationException(
                 $"This member has not read the table {_options.TableName} recently."
             ),
         };
@@ -320,7 +320,7 @@ internal sealed class DatabaseSeedProvider : ISeedProvider, IAsyncDisposable
     }
 
     /// <summary>The result of the latest round.</summary>
-    private abstract record Outcome
+    private closed record Outcome
     {
         public sealed record Listed(List<SeedAddress> Seeds, long ReadAt) : Outcome;
 

@@ -4,7 +4,7 @@ using Swim.Partitioning;
 namespace Swim.Yarp;
 
 /// <summary>Where a request is to run.</summary>
-internal abstract record Destination
+internal closed record Destination
 {
     /// <summary>How long the request has waited so far.</summary>
     public RetryState Retries { get; init; } = new();

@@ -159,8 +159,7 @@ internal sealed class RequestForwarder(
         destination switch
         {
             Destination.Owner owner => map!.OwnerOf(owner.Key),
-            Destination.Home home when !home.IsGone(_member) => home.Instance,
-            _ => Self,
+            Destination.Home home => home.IsGone(_member) ? Self : home.Instance,
         };
 
     /// <summary>
