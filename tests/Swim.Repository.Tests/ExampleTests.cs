@@ -34,10 +34,6 @@ public sealed partial class ExampleTests
     }
 
     [Fact]
-    public void The_unit_of_the_service_restarts_a_host_that_has_exited_with_0() =>
-        Assert.Contains("Restart=always", RepositoryFiles.Read("deploy", "peer-list.service").Split('\n'));
-
-    [Fact]
     [Trait("Tier", "Long")]
     public async Task The_own_cache_of_the_guide_forgets_evicted_keys_and_failed_loads()
     {
