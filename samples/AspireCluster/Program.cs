@@ -3,7 +3,7 @@ var builder = DistributedApplication.CreateBuilder(args);
 var cluster = builder.AddSwimCluster("cluster");
 
 builder
-    .AddProject<Projects.AspireService>("service")
+    .AddDotnetProject("service", "../AspireService/AspireService.csproj")
     .WithHttpEndpoint()
     .WithHttpHealthCheck("/health")
     .WithReplicas(3)

@@ -12,7 +12,7 @@ public sealed partial class SnippetTests
 {
     private static readonly string Own = typeof(SnippetTests).Assembly.Location;
 
-    // An AppHost needs its SDK. Those of the pages are a sample, which Swim.Aspire.Tests starts.
+    // An AppHost needs further packages. Those of the pages are a sample, which Swim.Aspire.Tests starts.
     public static TheoryData<string, int> Snippets =>
         [
             .. from page in RepositoryFiles.Files(".", ".md")
