@@ -17,10 +17,7 @@ let docfx (command: string) =
     let arguments =
         [ "docfx"; command; $"{work}/docfx.json"; "--warningsAsErrors"; "--logLevel"; "warning" ]
 
-    use child = Process.Start(ProcessStartInfo("dotnet", arguments, WorkingDirectory = root))
-    child.WaitForExit()
-
-    if child.ExitCode <> 0 then
+    if Process.Run(ProcessStartInfo("dotnet", arguments, WorkingDirectory = root)).ExitCode <> 0 then
         stopAt
             [
                 $"docfx {command} failed. Its messages name the copies of the pages in {relative root work}/pages."

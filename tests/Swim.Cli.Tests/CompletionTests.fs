@@ -35,11 +35,9 @@ let private complete (folder: string) (words: string list) : Set<string> =
     for argument in [ "--norc"; "-c"; run; "bash"; "swim" ] @ words do
         start.ArgumentList.Add argument
 
-    use shell = nonNull (Process.Start start)
-    let errors = shell.StandardError.ReadToEndAsync()
-    let offered = Deadline.ReadOutput shell
-    Expect.equal errors.Result "" "bash finds no fault in the script"
-    offered.Split '\n' |> Array.filter ((<>) "") |> set
+    let shell = Process.RunAndCaptureText(start, Deadline.Longest)
+    Expect.equal shell.StandardError "" "bash finds no fault in the script"
+    shell.StandardOutput.Split '\n' |> Array.filter ((<>) "") |> set
 
 let tests =
     testList

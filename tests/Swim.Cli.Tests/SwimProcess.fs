@@ -127,8 +127,7 @@ type Run(words: string, ?token: string, ?shell: string) =
     /// Sends a signal by its name.
     member _.Signal(name: string) : unit =
         needsUnix "signals"
-        use kill = Process.Start("/bin/sh", [ "-c"; $"kill -{name} {proc.Id}" ])
-        Expect.isTrue (kill.WaitForExit patience) "kill ends"
+        let kill = Process.Run("/bin/sh", [ "-c"; $"kill -{name} {proc.Id}" ], timeout = patience)
         Expect.equal kill.ExitCode 0 $"{name} is sent"
 
     /// Waits until it exited and all of its output was read; returns the exit code.

@@ -194,10 +194,8 @@ let build () : unit =
     write $"{room}/Mutants.slnx" $"<Solution>{String.Concat projects}</Solution>"
 
     let flags = [ "--nodeReuse:false"; "-m:1"; "-v:q"; "-clp:ErrorsOnly" ]
-    use child = Process.Start("dotnet", [ "build"; $"{room}/Mutants.slnx" ] @ flags)
-    child.WaitForExit()
 
-    if child.ExitCode <> 0 then
+    if Process.Run("dotnet", [ "build"; $"{room}/Mutants.slnx" ] @ flags).ExitCode <> 0 then
         failwith "The libraries do not compile with the mutants."
 
 /// Copies a built suite, and replaces its libraries with the mutated ones.

@@ -85,12 +85,10 @@ let isChosen (trial: Trial) : bool =
 
 /// The names of the source files that the last 200 commits have changed, the latest first.
 let recentFiles () : string list =
-    let arguments = [ "log"; "-200"; "--name-only"; "--format="; "--"; "*.cs"; "*.fs"; ":!tests" ]
-    let start = ProcessStartInfo("git", arguments, RedirectStandardOutput = true)
-    start.WorkingDirectory <- $"{__SOURCE_DIRECTORY__}/../.."
-    use git = Process.Start start
+    let log = [ "log"; "-200"; "--name-only"; "--format="; "--"; "*.cs"; "*.fs"; ":!tests" ]
+    let git = Process.RunAndCaptureText("git", [ "-C"; $"{__SOURCE_DIRECTORY__}/../.." ] @ log)
 
-    git.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries)
+    git.StandardOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries)
     |> Seq.map Path.GetFileNameWithoutExtension
     |> Seq.distinct
     |> List.ofSeq

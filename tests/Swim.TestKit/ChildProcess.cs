@@ -56,8 +56,7 @@ public class ChildProcess : IAsyncDisposable
     public async Task SignalAsync(string signal)
     {
         Needs.Unix("signals");
-        using var kill = Process.Start("/bin/sh", ["-c", $"kill -{signal} {Id}"]);
-        await kill.WaitForExitAsync().WaitAsync(_deadline);
+        var kill = await Process.RunAsync("/bin/sh", ["-c", $"kill -{signal} {Id}"]).WaitAsync(_deadline);
         Assert.Equal(0, kill.ExitCode);
     }
 

@@ -59,10 +59,7 @@ internal static class FeatureJson
             RedirectStandardError = true,
             Environment = { ["COLUMNS"] = "80" },
         };
-        using var process = Process.Start(start)!;
-        var errors = process.StandardError.ReadToEndAsync(Deadline.Token);
-        var output = await process.StandardOutput.ReadToEndAsync(Deadline.Token).Within("the tool prints");
-        await process.WaitForExitAsync(Deadline.Token).Within("the tool exits");
-        return (process.ExitCode, output + await errors);
+        var ran = await Process.RunAndCaptureTextAsync(start, Deadline.Token).Within("the tool exits");
+        return (ran.ExitStatus.ExitCode, ran.StandardOutput + ran.StandardError);
     }
 }

@@ -80,9 +80,9 @@ public sealed class TcpPortCheckTests
 
         var table =
             $"table inet test {{ chain input {{ type filter hook input priority 0; tcp dport 7946 {rule}; }}; }}";
-        using var shell = Process.Start("sh", ["-c", $"ip link set lo up && nft '{table}'"]);
-        shell.WaitForExit();
-        return shell.ExitCode == 0;
+        return Process
+                .Run("sh", ["-c", $"ip link set lo up && nft '{table}'"], timeout: Deadline.Generous)
+                .ExitCode == 0;
     }
 
     private static DialEnd? Dial(IPEndPoint port)

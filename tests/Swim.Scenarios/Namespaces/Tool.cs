@@ -36,8 +36,7 @@ internal static class Tool
         using var process = Start(command);
         await process.StandardInput.WriteAsync(input);
         process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = await process.StandardError.ReadToEndAsync().WaitAsync(Deadline);
+        var (output, errors) = await process.ReadAllTextAsync().WaitAsync(Deadline);
         await process.WaitForExitAsync().WaitAsync(Deadline);
 
         if (process.ExitCode != 0)
@@ -45,6 +44,6 @@ internal static class Tool
             throw new CannotRunException($"'{string.Join(' ', command)}' failed: {errors.Trim()}");
         }
 
-        return await output.WaitAsync(Deadline);
+        return output;
     }
 }

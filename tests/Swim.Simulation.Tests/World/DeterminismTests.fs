@@ -47,10 +47,8 @@ let private inAnotherProcess () =
         else
             [ "fingerprint" ]
 
-    let start = ProcessStartInfo(program, arguments, RedirectStandardOutput = true)
-
-    use child = nonNull (Process.Start start)
-    UInt64.Parse(Swim.TestKit.Deadline.ReadOutput child)
+    let child = Process.RunAndCaptureText(program, arguments, Swim.TestKit.Deadline.Longest)
+    UInt64.Parse child.StandardOutput
 
 let tests =
     long
