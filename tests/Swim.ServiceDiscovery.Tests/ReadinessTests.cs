@@ -81,21 +81,6 @@ public sealed class ReadinessTests
     }
 
     [Fact]
-    public async Task An_unready_instance_of_the_previous_release_is_called_when_the_last_ready_one_leaves()
-    {
-        await using var peers = new Peers();
-        peers.Start(("standby.catalog", "http://10.0.0.1:80"), ("not-ready", "warm"));
-        var ready = peers.Start(("service.catalog", "http://10.0.0.2:80"));
-        peers.Start(("standby.catalog", "http://10.0.0.3:80"));
-        await using var caller = await Caller.StartAsync(peers);
-        await caller.FindsAsync("http://catalog", "http://10.0.0.2/");
-
-        await ready.LeaveAsync(Deadline.Token);
-
-        await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
-    }
-
-    [Fact]
     public async Task The_tags_of_the_service_neither_hide_nor_preserve_that_it_is_not_ready()
     {
         await using var peers = new Peers();
@@ -116,8 +101,6 @@ public sealed class ReadinessTests
     [Theory]
     [InlineData("not-ready", "no")]
     [InlineData("not-ready", "False")]
-    [InlineData("standby.region", "eu-2")]
-    [InlineData("standby.catalog", "http://10.0.0.9:80")]
     public async Task An_own_tag_with_a_name_of_readiness_is_kept_and_does_not_decide(
         string key,
         string value
@@ -144,20 +127,6 @@ public sealed class ReadinessTests
         await caller.FindsAsync("http://catalog", "http://10.0.0.1/", server.Address);
         await server.HasTagsAsync("service.catalog", key);
         Assert.Equal(value, server.Tags[key]);
-    }
-
-    [Fact]
-    public async Task An_own_standby_tag_does_not_replace_the_addresses_of_an_unready_instance()
-    {
-        await using var peers = new Peers();
-        peers.Start(
-            ("service.catalog", "http://10.0.0.1:80"),
-            ("standby.catalog", "http://10.0.0.9:80"),
-            ("not-ready", "warm")
-        );
-        await using var caller = await Caller.StartAsync(peers);
-
-        await caller.FindsAsync("http://catalog", "http://10.0.0.1/");
     }
 
     [Fact]

@@ -25,10 +25,6 @@ internal sealed record MemberOffer(
 
     private const string Version = "v1";
 
-    // Every member takes segments and may be replaced as a voter. These two words are only written, because the previous release requires them.
-    private const string DatagramsWord = "udp";
-    private const string ReplaceableWord = "joint";
-
     // This word is no capability, because the application alone may use all the capabilities that an offer can have.
     private const string StrictWord = "strict";
 
@@ -90,8 +86,6 @@ internal sealed record MemberOffer(
             .. Capabilities.Select(name => $"can={Escape(name)}"),
             .. Publications.Select(name => $"pub={Escape(name)}"),
             .. Subscriptions.Select(one => $"sub={Escape(one.Key)}={one.Value}"),
-            DatagramsWord,
-            ReplaceableWord,
             .. IsStrict ? [StrictWord] : Array.Empty<string>(),
             .. Origin is null ? Array.Empty<string>() : [$"{OriginWord}={Origin}"],
         ];

@@ -29,7 +29,6 @@ internal sealed record MemberTraits(
     public const int MaxSize = 1 + sizeof(ulong);
 
     private const int LosesKeysBit = 1;
-    private const int ReportsNamesakesBit = 2;
     private const int HasNamesakeBit = 4;
     private const int HasOwnershipBit = 8;
 
@@ -38,7 +37,6 @@ internal sealed record MemberTraits(
         Span<byte> bytes = stackalloc byte[MaxSize];
         bytes[0] = (byte)(
             (LosesKeys ? LosesKeysBit : 0)
-            | ReportsNamesakesBit
             | (HasNamesake ? HasNamesakeBit : 0)
             | (HasOwnership ? HasOwnershipBit : 0)
             | (int)Mark

@@ -62,7 +62,7 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
 
         try
         {
-            byte[] question = [.. BeliefsFormat.EncodeAsked(asked).Span, CheckupReport.AdviceWish];
+            var question = BeliefsFormat.EncodeAsked(asked);
             var answers = cluster.QueryAsync(QueryAnswering.CheckupQueryName, question, Timeout);
 
             await foreach (var answer in answers.Take(asked.Count).ConfigureAwait(false))

@@ -33,23 +33,6 @@ internal static class ReadinessTags
     /// <summary>Whether callers take this value of <see cref="NotReadyTag"/> to mean that the member is ready.</summary>
     public static bool IsDenial(string? value) => Denials.Contains(value, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The service whose addresses are in a tag of a member; null if the tag is about something else.</summary>
-    public static string? ServiceIn(string key, MemberMetadata metadata)
-    {
-        // While a member of the previous release is not ready, it moves its addresses to standby.NAME.
-        if (ServiceName.FromStandbyTag(key) is not { } name)
-        {
-            return ServiceName.FromTag(key);
-        }
-
-        // An application can have a tag such as standby.region of its own.
-        var isMoved =
-            !IsReady(metadata)
-            && !metadata.Tags.ContainsKey(ServiceName.ToTag(name))
-            && metadata.Tags[key].Contains("://", StringComparison.Ordinal);
-        return isMoved ? name : null;
-    }
-
     /// <summary>Returns the value of <see cref="NotReadyTag"/> for the failing checks; null if no check fails.</summary>
     public static string? ValueFor(IReadOnlyList<ReadinessFailure> failing)
     {

@@ -81,7 +81,7 @@ internal sealed partial class ServiceFollower(ServiceTable table, ILogger logger
 
         foreach (var (key, value) in metadata.IsDraining ? MemberMetadata.None.Tags : metadata.Tags)
         {
-            if (ReadinessTags.ServiceIn(key, metadata) is not { } name)
+            if (ServiceName.FromTag(key) is not { } name)
             {
                 continue;
             }

@@ -12,23 +12,20 @@ internal static partial class ServiceName
     public const string Rule =
         "must have up to 63 lower case letters, digits and hyphens, such as catalog, or an endpoint before it, such as _admin.catalog";
 
+    private const string TagPrefix = "service.";
+
     /// <summary>
     /// Whether it is a name. One with dots is not: no member can answer in the place of a host of the internet.
     /// </summary>
     public static bool IsValid(string? name) => name != "localhost" && Form().IsMatch(name ?? "");
 
     /// <summary>The key of the tag with which members say that they have the service.</summary>
-    public static string ToTag(string name) => $"service.{name}";
+    public static string ToTag(string name) => TagPrefix + name;
 
     /// <summary>The name in the key of a tag; null if the tag is about something else.</summary>
-    public static string? FromTag(string key) => After("service.", key);
-
-    /// <summary>The name in the key of a standby tag of the previous release; null if the tag is about something else.</summary>
-    public static string? FromStandbyTag(string key) => After("standby.", key);
-
-    private static string? After(string prefix, string key)
+    public static string? FromTag(string key)
     {
-        var name = key.StartsWith(prefix, StringComparison.Ordinal) ? key[prefix.Length..] : null;
+        var name = key.StartsWith(TagPrefix, StringComparison.Ordinal) ? key[TagPrefix.Length..] : null;
         return IsValid(name) ? name : null;
     }
 

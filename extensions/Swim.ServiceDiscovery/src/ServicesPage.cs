@@ -121,7 +121,7 @@ internal sealed class ServicesPage : IDashboardPage
 
             foreach (var (key, value) in metadata.Tags)
             {
-                if (ReadinessTags.ServiceIn(key, metadata) is not { } name)
+                if (ServiceName.FromTag(key) is not { } name)
                 {
                     continue;
                 }

@@ -68,7 +68,6 @@ internal static class ValidInputs
                         true,
                         "every 5m",
                         "UTC",
-                        null,
                         "It waits.",
                         null
                     )),

@@ -24,11 +24,16 @@ public sealed class CancelRunTests
     }
 
     [Fact]
-    public void A_reply_has_the_field_by_which_the_previous_release_accepts_it() =>
+    public void A_reply_has_the_fields_of_the_wire_format_and_others_are_ignored()
+    {
+        var (reply, type) = (new RunNowReply("No.", null), JobJson.Default.RunNowReply);
+
+        Assert.Equal("""{"refusal":"No.","run":null}""", JsonSerializer.Serialize(reply, type));
         Assert.Equal(
-            """{"refusal":null,"run":null,"acknowledgesCancel":true}""",
-            JsonSerializer.Serialize(new RunNowReply(null, null), JobJson.Default.RunNowReply)
+            reply,
+            JsonSerializer.Deserialize("""{"refusal":"No.","run":null,"acknowledgesCancel":true}""", type)
         );
+    }
 
     private static Task<JobRunRecord?> CancelAsync(JobService service, string name = nameof(Report)) =>
         ClusterJob.CancelRunAsync(service.Cluster, name, Deadline.Token);

@@ -211,7 +211,7 @@ public sealed class ManyJobsTests
         [
             .. from number in Enumerable.Range(0, count)
             let name = $"tenant-{number}"
-            select new JobReport(name, name, false, isHeld(number), "0 3 * * *", "UTC", null, null, null),
+            select new JobReport(name, name, false, isHeld(number), "0 3 * * *", "UTC", null, null),
         ];
 
     private static PageReport ReportOf(PageMember member, JobReport[] jobs) =>

@@ -26,11 +26,6 @@ internal sealed record CheckupReport(
     IReadOnlyList<CheckupFinding> Findings
 )
 {
-    /// <summary>
-    /// The byte that follows the identities in a question, and is no valid identity. Members of the previous release report advice only if they find this byte.
-    /// </summary>
-    public const byte AdviceWish = 0xFF;
-
     private const byte Version = 1;
 
     // The most bytes of a report. A longer report would need a stream, and the report must also arrive when TCP is blocked.

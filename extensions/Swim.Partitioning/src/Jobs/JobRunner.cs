@@ -112,7 +112,6 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             _metrics!.IsHolder,
             Schedule?.Describe(),
             Schedule is null ? null : TimeZone.Id,
-            Schedule?.FindNextAfter(_setup.Clock.GetUtcNow(), TimeZone),
             _hints.GetValueOrDefault(SwimHintKind.JobWaits),
             _hints.GetValueOrDefault(SwimHintKind.JobOverdue)
         );

@@ -205,11 +205,7 @@ public sealed class CheckupTests : ChannelTest
 
     private Dictionary<NodeIdentity, CheckupReport> Examine(VirtualMachine[] asked, double seconds = 6)
     {
-        byte[] question =
-        [
-            .. BeliefsFormat.EncodeAsked([.. asked.Select(one => one.Identity)]).Span,
-            CheckupReport.AdviceWish,
-        ];
+        var question = BeliefsFormat.EncodeAsked([.. asked.Select(one => one.Identity)]).ToArray();
         var answers = asked[0].Ask(QueryAnswering.CheckupQueryName, seconds, payload: question);
         Cluster.Within(seconds, () => answers.OfType<QueryAnswer>().Count() == asked.Length);
         return answers

@@ -22,7 +22,7 @@ public sealed class ScheduleClockTests
         _cluster.Run(60);
 
         Assert.Single(job.History);
-        Assert.True(holder.Runner.Report() is { Schedule: "never", NextRunAt: null });
+        Assert.Equal("never", holder.Runner.Report().Schedule);
     }
 
     [Fact]

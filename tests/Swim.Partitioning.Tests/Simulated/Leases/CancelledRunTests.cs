@@ -25,7 +25,7 @@ public sealed class CancelledRunTests : LeasedCluster
         next();
         Until(185);
 
-        Assert.True(reply is { AcknowledgesCancel: true, Run.Outcome: JobOutcome.Cancelled });
+        Assert.True(reply is { Run.Outcome: JobOutcome.Cancelled });
         Assert.Equal([60, 180], ScheduledSeconds);
         Assert.False(Job.History[1].Occasion.IsCatchUp);
         Assert.False(all[1].LastRunFile!.HasRun);
@@ -78,7 +78,7 @@ public sealed class CancelledRunTests : LeasedCluster
         var all = Form(3);
 
         Assert.True(
-            all[1].Process.Job!.CancelRun() is { AcknowledgesCancel: true, Run: null, Refusal: not null }
+            all[1].Process.Job!.CancelRun() is { Run: null, Refusal: not null }
         );
         Assert.Equal(JobOutcome.Cancelled, all[0].Process.Job!.CancelRun().Run!.Outcome);
 

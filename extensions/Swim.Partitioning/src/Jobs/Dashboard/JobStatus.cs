@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -10,17 +9,15 @@ namespace Swim.Partitioning;
 /// <param name="IsHolder">Whether this member holds it.</param>
 /// <param name="Schedule">Its schedule, if it has one.</param>
 /// <param name="TimeZone">The time zone of the schedule.</param>
-/// <param name="NextRunAt">The next time of the schedule.</param>
 /// <param name="Waits">The hint that says why no member can run it.</param>
 /// <param name="Overdue">The hint that says that its run takes too long.</param>
 internal sealed record JobReport(
     string Name,
     string KeyName,
     bool IsLeader,
-    [property: JsonPropertyName("hasTurn")] bool IsHolder,
+    bool IsHolder,
     string? Schedule,
     string? TimeZone,
-    DateTimeOffset? NextRunAt,
     string? Waits,
     string? Overdue
 );

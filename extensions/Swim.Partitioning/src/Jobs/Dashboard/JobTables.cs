@@ -135,8 +135,7 @@ internal static class JobTables
 
     private static JobRow RowOf(JudgedJob judged, PageRequest request)
     {
-        var report = judged.Job.Report;
-        var next = report?.NextRunAt ?? NextRunOf(report, request.Now);
+        var next = NextRunOf(judged.Job.Report, request.Now);
         var runs = ClusterJob.RunsIn(request.Snapshot, judged.Job.KeyName);
         return new(judged.Job, judged.Status, runs, next?.ToUniversalTime());
     }
@@ -144,7 +143,7 @@ internal static class JobTables
     private static string? ScheduleTextOf(JobReport? report) =>
         report?.TimeZone is null or "UTC" ? report?.Schedule : $"{report.Schedule} {report.TimeZone}";
 
-    /// <summary>Computes a job's next time from its schedule. A packed report has no times, because they would change its list with every run.</summary>
+    /// <summary>Computes a job's next time from its schedule. A report has no times, because they would change its list with every run.</summary>
     private static DateTimeOffset? NextRunOf(JobReport? report, DateTimeOffset now)
     {
         try

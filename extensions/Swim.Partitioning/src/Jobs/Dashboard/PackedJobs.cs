@@ -78,7 +78,6 @@ internal sealed record PackedJobs(
                         IsHolder: false,
                         Text(),
                         Text(),
-                        NextRunAt: null,
                         Waits: null,
                         Overdue: null
                     )

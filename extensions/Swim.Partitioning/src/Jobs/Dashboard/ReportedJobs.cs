@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text.Json;
 using Swim.Host;
 
 namespace Swim.Partitioning;
@@ -51,13 +50,7 @@ internal sealed class ReportedJobs(Func<PageMember, Task<PackedJobs?>> fetch)
         CancellationToken stop
     )
     {
-        var packed = reports
-            .Select(report =>
-                report.Content.ValueKind == JsonValueKind.Object
-                    ? report.Read(JobJson.Default.PackedJobs)
-                    : null
-            )
-            .ToList();
+        var packed = reports.Select(report => report.Read(JobJson.Default.PackedJobs)).ToList();
         var lists = ListsFor(reports.Zip(packed, (report, own) => (report.Member, own)));
         Task fetching = Task.WhenAll(lists.Values);
         await fetching.WaitAsync(MaxWait, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -67,7 +60,7 @@ internal sealed class ReportedJobs(Func<PageMember, Task<PackedJobs?>> fetch)
         foreach (var (report, own) in reports.Zip(packed))
         {
             var reported = own is null
-                ? report.Read(JobJson.Default.JobReportArray) ?? []
+                ? []
                 : FetchedBy(lists.GetValueOrDefault(own.Fingerprint))?.JobsOf(report.Member, own);
 
             if (reported is null)

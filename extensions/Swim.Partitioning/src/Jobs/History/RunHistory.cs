@@ -147,11 +147,7 @@ internal sealed record RunNowRequest(string Name, string? Kind, bool Runs, bool 
 /// <summary>The answer to a <see cref="RunNowRequest"/>, from a member that has the job.</summary>
 /// <param name="Refusal">Why it cannot run the job; null if it can.</param>
 /// <param name="Run">The run, if it was asked for one or has cancelled one.</param>
-internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run)
-{
-    /// <summary>Is only written. The previous release reports an error for a cancellation whose reply lacks this field.</summary>
-    public bool AcknowledgesCancel { get; } = true;
-}
+internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
@@ -161,7 +157,6 @@ internal sealed record RunNowReply(string? Refusal, JobRunRecord? Run)
     Converters = [typeof(IdentityConverter)]
 )]
 [JsonSerializable(typeof(JobState))]
-[JsonSerializable(typeof(JobReport[]))]
 [JsonSerializable(typeof(PackedJobs))]
 [JsonSerializable(typeof(FailureTrace[]))]
 [JsonSerializable(typeof(RunNowRequest))]
