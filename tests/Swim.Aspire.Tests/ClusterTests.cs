@@ -50,7 +50,6 @@ public sealed class ClusterTests
     {
         var key = CreateBuilder("--operation", "publish")
             .AddSwimCluster("shop")
-            .WithEncryption()
             .Resource.Key!;
 
         Assert.True(key is { Secret: true, Default: null });

@@ -41,19 +41,20 @@ public static class SwimClusterBuilderExtensions
     /// </summary>
     /// <param name="cluster">The builder of the cluster.</param>
     /// <param name="key">
-    /// The key: a secret parameter with 32 bytes in Base64, as <c>swim keygen</c> makes them. Null keeps the
+    /// A secret parameter with 32 bytes in Base64, as <c>swim keygen</c> makes them. It replaces the
     /// cluster's parameter <c>NAME-key</c>.
     /// </param>
     /// <returns>The builder of the cluster.</returns>
     /// <exception cref="ArgumentException">The parameter is not secret.</exception>
     public static IResourceBuilder<SwimClusterResource> WithEncryption(
         this IResourceBuilder<SwimClusterResource> cluster,
-        IResourceBuilder<ParameterResource>? key = null
+        IResourceBuilder<ParameterResource> key
     )
     {
         ArgumentNullException.ThrowIfNull(cluster);
+        ArgumentNullException.ThrowIfNull(key);
 
-        if (key is { Resource.Secret: false })
+        if (!key.Resource.Secret)
         {
             throw new ArgumentException(
                 $"The key must be a secret parameter, but '{key.Resource.Name}' is shown to all: add it with secret: true.",
@@ -61,7 +62,7 @@ public static class SwimClusterBuilderExtensions
             );
         }
 
-        cluster.Resource.Key = key?.Resource ?? cluster.Resource.Key;
+        cluster.Resource.Key = key.Resource;
         return cluster;
     }
 
