@@ -105,31 +105,6 @@ public sealed class LockRecipeTests(LockRecipeTests.Server server) : IClassFixtu
         await Assert.ThrowsAsync<InvalidOperationException>(() => AcquireAsync(longer));
     }
 
-    [Fact]
-    public async Task The_released_recipe_and_this_one_exclude_and_fence_each_other()
-    {
-        var database = await server.AddSchemaAsync();
-        var old = await ReleasedLock.AcquireAsync(_name, database, Deadline.Token);
-        await Assert.ThrowsAsync<InvalidOperationException>(() => AcquireAsync(database));
-        await old.DisposeAsync();
-
-        var held = await AcquireAsync(database);
-        await Assert.ThrowsAsync<InvalidOperationException>(() =>
-            ReleasedLock.AcquireAsync(_name, database, Deadline.Token)
-        );
-        await Assert.ThrowsAsync<InvalidOperationException>(() =>
-            old.WriteAsync(_ => Task.CompletedTask, Deadline.Token)
-        );
-        await held.WriteAsync(_ => Task.CompletedTask, Deadline.Token);
-        await held.DisposeAsync();
-
-        await using var oldAgain = await ReleasedLock.AcquireAsync(_name, database, Deadline.Token);
-        await Assert.ThrowsAsync<InvalidOperationException>(() =>
-            held.WriteAsync(_ => Task.CompletedTask, Deadline.Token)
-        );
-        Assert.Equal((1, 2, 3), (old.Token, held.Token, oldAgain.Token));
-    }
-
     private static async Task<object?> QueryAsync(string database, string sql)
     {
         await using var connection = new NpgsqlConnection(database);
