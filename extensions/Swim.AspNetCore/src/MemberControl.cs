@@ -11,7 +11,7 @@ internal static class MemberControl
     public static async Task ChangeTagsAsync(HttpContext context, ISwimCluster cluster)
     {
         var change = ReadChange(await Control.ReadBodyAsync(context).ConfigureAwait(false));
-        var tags = await ControlOf(cluster)
+        var tags = await cluster
             .ChangeTagsAsync(change.Set ?? [], change.Delete ?? [], context.RequestAborted)
             .ConfigureAwait(false);
         await Answer
@@ -24,7 +24,8 @@ internal static class MemberControl
     {
         var query = context.Request.Query;
         var seeds = query["seed"].OfType<string>().Select(ReadSeed).ToList();
-        var results = await ControlOf(cluster)
+        var control = await ControlOfAsync(cluster, context.RequestAborted).ConfigureAwait(false);
+        var results = await control
             .JoinAsync(seeds, Control.Timeout(query["seconds"].ToString()), context.RequestAborted)
             .ConfigureAwait(false);
         var joined = new JoinedView(
@@ -38,7 +39,8 @@ internal static class MemberControl
 
     public static async Task RemoveAsync(HttpContext context, ISwimCluster cluster)
     {
-        var identity = await ControlOf(cluster)
+        var control = await ControlOfAsync(cluster, context.RequestAborted).ConfigureAwait(false);
+        var identity = await control
             .RemoveMemberAsync(context.Request.Query["member"].ToString(), context.RequestAborted)
             .ConfigureAwait(false);
         var snapshot = cluster.Snapshot;
@@ -49,9 +51,11 @@ internal static class MemberControl
             .ConfigureAwait(false);
     }
 
-    private static ISwimControl ControlOf(ISwimCluster cluster) =>
-        cluster as ISwimControl
-        ?? throw new NotSupportedException("The member of this dashboard does not implement ISwimControl.");
+    private static async Task<ISwimControl> ControlOfAsync(ISwimCluster cluster, CancellationToken stop)
+    {
+        await cluster.WaitForStartAsync(stop).ConfigureAwait(false);
+        return (ISwimControl)cluster.GetContext().Cluster!;
+    }
 
     private static TagChangeView ReadChange(ReadOnlyMemory<byte> body)
     {
