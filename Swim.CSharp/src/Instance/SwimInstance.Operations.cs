@@ -316,11 +316,6 @@ public sealed partial class SwimInstance<TIdentity>
             return SwimError.None;
         }
 
-        if (packet.Digest != 0)
-        {
-            Tap?.OnDigest(header.Source, packet.Digest);
-        }
-
         if (channel == PacketChannel.Stream)
         {
             _effects.Asking = header.Source;

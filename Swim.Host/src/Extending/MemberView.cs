@@ -65,9 +65,6 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     /// <summary>The processes that have left lately. The snapshot forgets a leave when another process takes the address.</summary>
     public IReadOnlySet<NodeIdentity> RecentLeaves { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
 
-    /// <summary>Whether the member has found a cluster, but may still lack the metadata of its peers.</summary>
-    public bool IsJoinIncomplete { get; init; }
-
     /// <inheritdoc cref="JoinHandover.AwaitsSync"/>
     public bool AwaitsSync { get; init; }
 
@@ -97,9 +94,16 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public bool IsSeeking => Phase is MemberPhase.NotStarted or MemberPhase.Seeking;
 
     /// <summary>
-    /// Whether the member is still joining and lacks the metadata of a peer. After the join, a peer without metadata has published none, or is new.
+    /// R21.4: whether the member lacks metadata that its join should have brought. Once the fetch has ended, only older peers count, because the metadata of
+    /// a newcomer is always a little late. Without syncs, a member never gets the metadata of older peers.
     /// </summary>
-    public bool AwaitsMetadata => IsJoinIncomplete && Snapshot!.LacksAnyMetadata();
+    public bool AwaitsMetadata =>
+        HasSyncs
+        && Snapshot is { } snapshot
+        && snapshot.Members.Any(peer =>
+            (Phase == MemberPhase.Fetching || peer.Identity.Generation < snapshot.Identity.Generation)
+            && !snapshot.HasMetadataOf(peer.Identity)
+        );
 
     public static MemberPhase PhaseOf(Life life) =>
         life switch

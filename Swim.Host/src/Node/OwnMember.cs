@@ -34,7 +34,6 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             Silences = parts.Silent.All,
             Lost = parts.Lost.All,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
-            IsJoinIncomplete = parts.Handovers.Doubt.IsActiveIn(life),
             AwaitsSync = parts.Handovers.Joining.AwaitsSync,
             Seeds = Member.Seeds.Known,
             Admission = life.Admission,

@@ -2,52 +2,37 @@ using Swim.Host;
 
 namespace Swim.Caching.Tests.Simulated;
 
-/// <summary>R21.4: a newcomer whose first sync is late waits for the metadata of others, but not for metadata that a member never sends.</summary>
+/// <summary>R21.4: a newcomer whose first sync is late waits for the metadata of others, but only for a limited time.</summary>
 public sealed class MissingMetadataTests : CacheTest
 {
     public MissingMetadataTests() => Options.MaxStaleTime = TimeSpan.FromSeconds(3);
 
-    [Theory]
-    [InlineData(0, 0)]
-    [InlineData(0, 20)]
-    [InlineData(3, 20)]
-    public void R21_4_A_member_without_metadata_does_not_prolong_the_wait(int instances, double age)
+    [Fact]
+    public void R21_4_The_wait_outlasts_an_interrupted_join_and_ends_when_the_metadata_has_arrived()
     {
-        var plain = Cluster.Start(null, [.. Form(instances).Select(one => one.Machine)]).HideMetadata();
-        Cluster.Run(age);
+        var old = Form(3)[0];
+        Cluster.Run(20);
         Cluster.Network.HasStreams = false;
-        var newcomer = StartBeside(plain);
+        var newcomer = StartBeside(old.Machine);
         InterruptJoin(newcomer);
 
-        Read(8);
+        Cluster.Within(15, () => !newcomer.Process.Context.View.AwaitsMetadata);
 
-        AssertKeepsEntries(newcomer);
+        Assert.Equal(3, newcomer.Process.Context.View.Snapshot!.Members.Count);
+        Assert.False(newcomer.Process.Context.View.Snapshot.LacksAnyMetadata());
     }
 
     [Fact]
-    public void R21_4_A_sync_ends_the_wait_without_an_equal_digest()
+    public void R21_4_A_younger_member_without_metadata_causes_no_wait_after_the_fetch()
     {
-        var plain = Cluster.Start(null, Form(1)[0].Machine).HideMetadata();
-        Cluster.Run(20);
-        Cluster.Network.HasStreams = false;
-        var newcomer = StartBeside(plain);
-        InterruptJoin(newcomer);
+        var cache = Form(2)[0];
 
-        Cluster.Within(10, () => newcomer.Others.Any());
+        Cluster.Start(null, cache.Machine).HideMetadata();
+        Cluster.Run(1);
 
-        Assert.False(newcomer.Process.Context.View.AwaitsMetadata);
-    }
-
-    [Fact]
-    public void R21_4_An_equal_digest_ends_the_wait_without_a_sync()
-    {
-        var plain = Cluster.Start().HideMetadata();
-        Cluster.Run(20);
-        Cluster.Network.HasStreams = false;
-        var newcomer = StartBeside(plain);
-        InterruptJoin(newcomer, seconds: 4.5);
-
-        Cluster.Within(5, () => !newcomer.Process.Context.View.AwaitsMetadata);
+        Assert.True(cache.Process.Context.View.Snapshot!.LacksAnyMetadata());
+        Assert.False(cache.Process.Context.View.AwaitsMetadata);
+        AssertKeepsEntries(cache);
     }
 
     [Fact]
@@ -89,11 +74,11 @@ public sealed class MissingMetadataTests : CacheTest
     /// <summary>
     /// Drops the newcomer's packets briefly. Without TCP the first sync needs seconds anyway, so the member stops waiting before that sync ends.
     /// </summary>
-    private void InterruptJoin(VirtualCache newcomer, double seconds = 3)
+    private void InterruptJoin(VirtualCache newcomer)
     {
         Cluster.Run(0.5);
         Cluster.Split(newcomer.Machine);
-        Cluster.Run(seconds);
+        Cluster.Run(3);
         Assert.True(newcomer.Process.Context.View.AwaitsMetadata);
         Cluster.Network.Heal();
     }

@@ -295,7 +295,6 @@ public sealed class HandoverRequestBytesTests
 
         public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) { }
 
-        public void OnDigest(NodeIdentity sender, ulong digest) => handovers.OnDigest(sender, digest);
 
         public bool TryDeferRequest(
             NodeIdentity destination,

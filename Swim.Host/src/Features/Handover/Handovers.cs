@@ -9,7 +9,7 @@ namespace Swim.Host;
 /// <c>Join</c>: <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
 /// the items from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>. If all members are new, the <see cref="NewClusterRule"/> applies.
 /// <see cref="ContentRequests"/> paces the requests for long items, which are <see cref="MissingItems"/> until they arrive. Without a stream, long items come
-/// as <see cref="ItemPieces"/>. <see cref="MetadataDoubt"/> says whether tags may still be missing.
+/// as <see cref="ItemPieces"/>.
 /// </item>
 /// <item>
 /// <c>Leave</c>: <see cref="LeaveHandover"/> lets a member end when a successor, a member that stays, has confirmed the leave and the items (R17.8). Each
@@ -46,11 +46,10 @@ internal sealed class Handovers
         var clock = new HandoverClock(time);
         Sender = new(member);
         RecentLeaves = new(member);
-        Doubt = new(member);
         var contents = new ContentRequests(member, Sender);
         var pieces = new ItemPieces(member);
         var changes = new RecentChanges(member, Sender);
-        Joining = new JoinHandover(member, clock, Doubt, wasReady => new StateFetch(
+        Joining = new JoinHandover(member, clock, wasReady => new StateFetch(
             member,
             Sender,
             clock,
@@ -70,7 +69,7 @@ internal sealed class Handovers
         var news = new NewsRequests(member, Sender, Leaving);
         var polling = new DownMemberPolling(member, Sender, () => news.IsAnswered);
         var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, Joining);
-        var receiver = new HandoverReceiver(member, Sender, answers, contents, Doubt, (to, items) =>
+        var receiver = new HandoverReceiver(member, Sender, answers, contents, (to, items) =>
             Gossiped?.Invoke(to, items)
         )
         {
@@ -88,7 +87,6 @@ internal sealed class Handovers
     public event Action<NodeIdentity, ArraySegment<SharedItem<NodeIdentity>>>? Gossiped;
 
     public HandoverSender Sender { get; }
-    public MetadataDoubt Doubt { get; }
     public JoinHandover Joining { get; }
     public LeaveHandover Leaving { get; }
     public RecentLeaves RecentLeaves { get; }

@@ -12,7 +12,6 @@ namespace Swim.Host;
 internal sealed class JoinHandover(
     HostedMember member,
     HandoverClock clock,
-    MetadataDoubt doubt,
     Func<bool, StateFetch> createFetch
 ) : Feature
 {
@@ -119,12 +118,10 @@ internal sealed class JoinHandover(
 
         if (!member.Life.Now.IsFetching)
         {
-            doubt.End();
             End(missing: null);
         }
         else if (fetch.TryComplete() && !AwaitsAdmission(fetch))
         {
-            doubt.End();
             Complete(fetch, hasGivenUp: false);
         }
         else if (waited < WriteWaitPeriods * Period)
@@ -194,7 +191,6 @@ internal sealed class JoinHandover(
         _fetch = createFetch(_wasReady);
         (_awaitsSync, _hasWarned) = (true, false);
         _beganAt = member.Clock.Now;
-        doubt.Begin();
         DueAt = 0;
     }
 

@@ -12,7 +12,6 @@ internal sealed class HandoverReceiver(
     HandoverSender sender,
     HandoverAnswers answers,
     ContentRequests contents,
-    MetadataDoubt doubt,
     Action<NodeIdentity, ArraySegment<SharedItem<NodeIdentity>>> gossiped
 ) : Feature, IPacketTap<NodeIdentity>
 {
@@ -32,8 +31,6 @@ internal sealed class HandoverReceiver(
 
     public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
         gossiped(destination, items);
-
-    public void OnDigest(NodeIdentity source, ulong digest) => doubt.HearDigest(source, digest);
 
     public bool TryIntercept(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime)
     {
@@ -69,8 +66,7 @@ internal sealed class HandoverReceiver(
             _afterStep = CompletionOf(header.Source, packet.Items);
         }
 
-        _afterStep ??=
-            header.Kind == MessageKind.TurnUndead ? RefusalOf(header.Source) : doubt.HandlerOf(packet);
+        _afterStep ??= header.Kind == MessageKind.TurnUndead ? RefusalOf(header.Source) : null;
         return isIntercepted;
     }
 

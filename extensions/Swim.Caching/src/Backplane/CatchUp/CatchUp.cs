@@ -41,8 +41,8 @@ internal sealed class CatchUp(
     public bool HasCaughtUp { get; private set; }
 
     /// <summary>
-    /// Whether a catch-up now could miss instances whose metadata has not arrived. The wait is limited, because a member without a name, tags or a job never
-    /// sends metadata.
+    /// Whether a catch-up now could miss instances whose metadata has not arrived. The wait is limited, because the metadata of a member whose syncs are off
+    /// may never arrive.
     /// </summary>
     public bool IsPremature => Trust.Now < MaxJoinTime.Ticks && effects.View.AwaitsMetadata;
 
