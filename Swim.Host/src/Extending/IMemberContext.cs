@@ -113,10 +113,6 @@ internal interface IMemberContext
     /// <summary>Sets a state, whose key may be reserved.</summary>
     Task SetStateAsync(string key, ReadOnlyMemory<byte> value);
 
-    /// <summary>Removes a state. The check of the present value and the removal are atomic at this member.</summary>
-    /// <param name="mayRemove">Says whether the present value may be removed.</param>
-    Task RemoveStateAsync(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove);
-
     /// <summary>Replaces the editor of a service's tags, and publishes the edited tags.</summary>
     Task EditTagsAsync(TagEditor editor);
 

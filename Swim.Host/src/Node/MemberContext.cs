@@ -278,9 +278,6 @@ internal sealed class MemberContext : IMemberContext
     public Task SetStateAsync(string key, ReadOnlyMemory<byte> value) =>
         Request(member => member.SetStateAsync(key, value));
 
-    public Task RemoveStateAsync(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove) =>
-        Request(member => member.RemoveStateAsync(key, mayRemove));
-
     public Task EditTagsAsync(TagEditor editor) => Request(_ => TagEditing!(editor));
 
     public void CountOwnership(bool hasBegun)

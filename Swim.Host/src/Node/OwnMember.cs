@@ -59,15 +59,6 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     public Task SetStateAsync(string key, ReadOnlyMemory<byte> value) =>
         WriteAsync(() => Member.Writes.UpdateState(key, value));
 
-    public Task RemoveStateAsync(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove) =>
-        WriteAsync(() =>
-        {
-            if (Member.Snapshot.TryGetState(key, out var present) && mayRemove(present))
-            {
-                parts.Lifetimes.Remove(key);
-            }
-        });
-
     public virtual void SendSegment(NodeIdentity to, ChannelSegment segment) =>
         post(() => Member.SendSegment(to, segment));
 

@@ -99,28 +99,24 @@ public sealed class RunEndTests
     {
         await using var node = TestService.StartNode();
 
-        await node.SetStateAsync(PlainKeys.OfLastRun("report"), mark, Deadline.Token);
+        await node.SetStateAsync("job/report", mark, Deadline.Token);
 
         Assert.Equal(isRun, ClusterJob.LastRunOf(node, "report") is not null);
     }
 
     [Theory]
-    [InlineData("paused", 2)]
-    [InlineData("ran 2026-01-01T00:00:00Z", 2)]
-    [InlineData("ran 2026-01-03T00:00:00Z", 3)]
-    public async Task The_last_run_is_the_later_one_of_the_plain_key_and_the_reserved_key(
-        string plain,
-        int day
-    )
+    [InlineData("paused")]
+    [InlineData("ran 2026-01-01T00:00:00Z")]
+    public async Task The_reserved_key_replaces_the_plain_key_as_the_last_run(string plain)
     {
         await using var node = TestService.StartNode();
 
-        await node.SetStateAsync(PlainKeys.OfLastRun("report"), plain, Deadline.Token);
+        await node.SetStateAsync("job/report", plain, Deadline.Token);
         await node.GetContext()
             .SetStateAsync(RunMark.KeyOf("report"), "ran 2026-01-02T00:00:00Z"u8.ToArray())
             .Within("the write ends");
 
-        Assert.Equal(day, ClusterJob.LastRunOf(node, "report")?.Day);
+        Assert.Equal(2, ClusterJob.LastRunOf(node, "report")?.Day);
     }
 
     [Fact]

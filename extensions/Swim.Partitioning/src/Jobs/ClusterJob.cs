@@ -66,10 +66,7 @@ public static class ClusterJob
     public static DateTimeOffset? LastRunOf(ISwimCluster cluster, string name)
     {
         var keyName = KeyNameOf(cluster, name);
-        string[] keys = [RunMark.KeyOf(keyName), PlainKeys.OfLastRun(keyName)];
-        return keys.Select(key => RunMark.Parse(cluster.GetStateText(key)))
-            .Where(lastRun => lastRun is { HasRun: true })
-            .Max(lastRun => lastRun?.Time);
+        return RunMark.In(cluster.Snapshot, keyName) is { HasRun: true } lastRun ? lastRun.Time : null;
     }
 
     /// <summary>

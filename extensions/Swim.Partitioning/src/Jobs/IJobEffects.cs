@@ -37,9 +37,6 @@ internal interface IJobEffects
     /// <summary>Writes a job's recent runs to the shared state.</summary>
     void Publish(string key, byte[] state);
 
-    /// <summary>Removes a key if <paramref name="mayRemove"/> allows it for the current value, because a run may have set the key since this step has read it.</summary>
-    void Remove(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove);
-
     /// <summary>Saves the last run to the file, for the next process.</summary>
     void Save(RunMark lastRun, AppliedSchedule? schedule);
 }

@@ -232,9 +232,6 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     void IJobEffects.Publish(string key, byte[] state) => TrackWrite(Member.SetStateAsync(key, state), null);
 
-    void IJobEffects.Remove(string key, Func<ReadOnlyMemory<byte>, bool> mayRemove) =>
-        TrackWrite(Member.RemoveStateAsync(key, mayRemove), null);
-
     void IJobEffects.Save(RunMark lastRun, AppliedSchedule? schedule) => _saver.Save(lastRun, schedule);
 
     private void Start(SavedRun saved)

@@ -146,21 +146,6 @@ public sealed class DriverTests
         Assert.Equal([6, 0], Of(one).Events.Take(2).Select(published => published.Missed));
     }
 
-    [Fact]
-    public void A_state_is_not_removed_if_its_present_value_must_stay()
-    {
-        var one = Form(1)[0];
-        var context = one.Process.Context;
-        context.SetStateAsync("kept", new byte[] { 1 });
-        context.SetStateAsync("removed", new byte[] { 2 });
-        context.RemoveStateAsync("kept", present => present.Span[0] == 2);
-        var last = context.RemoveStateAsync("removed", present => present.Span[0] == 2);
-        _cluster.Within(1, () => last.IsCompletedSuccessfully);
-
-        Assert.True(one.Member.Snapshot.TryGetState("kept", out _));
-        Assert.False(one.Member.Snapshot.TryGetState("removed", out _));
-    }
-
     private Probe Of(VirtualMachine machine) => _drivers[machine.Number].Shared;
 
     private VirtualMachine[] Form(int size) => _cluster.Form(size, prepare: Prepare);

@@ -23,16 +23,10 @@ internal sealed record AppliedSchedule(string Text, DateTimeOffset? Since)
 /// <param name="Runs">The recent runs, the latest last.</param>
 internal sealed record JobState(AppliedSchedule? Schedule, JobRunRecord[] Runs)
 {
-    public static string KeyOf(string job) => $"{SharedItem.ReservedPrefix}run/{JobIdentity.HashOf(job)}";
+    public static string KeyOf(string job) => JobStates.KeyOf("run", job);
 
-    /// <summary>The bytes of a job's state, under whichever key it has.</summary>
     public static ReadOnlyMemory<byte> BytesIn(SwimSnapshot<NodeIdentity> snapshot, string job) =>
-        snapshot.TryGetState(KeyOf(job), out var bytes)
-        || snapshot.TryGetState(PlainKeys.OfHistory(job), out bytes)
-            ? bytes
-            : default;
-
-    public static bool IsState(ReadOnlyMemory<byte> bytes) => Read(bytes.Span) is not null;
+        JobStates.Read(snapshot, "run", job);
 
     /// <summary>Returns null for a state that is missing or unreadable.</summary>
     public static JobState? Read(ReadOnlySpan<byte> bytes) =>
@@ -69,11 +63,6 @@ internal sealed class RunHistory(IJobEffects effects)
         if (bytes.Span.SequenceEqual(_seen.Span))
         {
             return;
-        }
-
-        if (snapshot.TryGetState(JobState.KeyOf(keyName), out _))
-        {
-            effects.RemovePlain(snapshot, PlainKeys.OfHistory(keyName), JobState.IsState);
         }
 
         _seen = bytes;

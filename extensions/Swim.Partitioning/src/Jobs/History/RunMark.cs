@@ -9,15 +9,11 @@ namespace Swim.Partitioning;
 internal sealed record RunMark(DateTimeOffset Time, bool HasRun)
 {
     /// <summary>The key of the state that has the mark of a job.</summary>
-    public static string KeyOf(string job) => $"{SharedItem.ReservedPrefix}job/{JobIdentity.HashOf(job)}";
+    public static string KeyOf(string job) => JobStates.KeyOf("job", job);
 
-    /// <summary>Returns the mark under a key, or null if the key has none.</summary>
-    public static RunMark? At(SwimSnapshot<NodeIdentity> snapshot, string key) =>
-        snapshot.TryGetState(key, out var state) ? Read(state) : null;
-
-    public static bool IsMark(ReadOnlyMemory<byte> state) => Read(state) is not null;
-
-    private static RunMark? Read(ReadOnlyMemory<byte> state) => Parse(Encoding.UTF8.GetString(state.Span));
+    /// <summary>Returns the mark of a job in the shared state, or null if there is none.</summary>
+    public static RunMark? In(SwimSnapshot<NodeIdentity> snapshot, string job) =>
+        Parse(Encoding.UTF8.GetString(JobStates.Read(snapshot, "job", job).Span));
 
     public static RunMark? Parse(string? text) =>
         text?.Trim().Split(' ') is [("ran" or "since") and var word, var time]

@@ -217,9 +217,8 @@ internal sealed class ScheduledRuns(
     private void Merge(RunMark? own, DateTimeOffset now)
     {
         var (snapshot, keyName) = _state;
-        var (key, plainKey) = (RunMark.KeyOf(keyName), PlainKeys.OfLastRun(keyName));
-        var shared = RunMark.At(snapshot, key);
-        _known = new[] { shared, RunMark.At(snapshot, plainKey), _known, _reported, saved, own }
+        var shared = RunMark.In(snapshot, keyName);
+        _known = new[] { shared, _known, _reported, saved, own }
             .Where(lastRun => lastRun is not null && IsPlausible(lastRun.Time, now))
             .MaxBy(lastRun => (lastRun!.HasRun, lastRun.Time));
 
@@ -241,11 +240,7 @@ internal sealed class ScheduledRuns(
             && (own is not null || shared is not { HasRun: true } || _known.Time > shared.Time)
         )
         {
-            effects.Share(key, _known, isOwn: own is not null);
-        }
-        else if (_known == shared)
-        {
-            effects.RemovePlain(snapshot, plainKey, RunMark.IsMark);
+            effects.Share(RunMark.KeyOf(keyName), _known, isOwn: own is not null);
         }
     }
 
