@@ -217,7 +217,11 @@ public sealed class SwimSnapshot<TIdentity>
     /// The entries of the cluster's shared state, in no particular order. The library's own entries are left
     /// out.
     /// </summary>
-    public IEnumerable<SharedItem<TIdentity>> States
+    public IEnumerable<SharedItem<TIdentity>> States =>
+        AllStates.Where(state => !state.Key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal));
+
+    /// <summary>The entries of the shared state, with those of the library.</summary>
+    internal IEnumerable<SharedItem<TIdentity>> AllStates
     {
         get
         {
@@ -225,11 +229,7 @@ public sealed class SwimSnapshot<TIdentity>
 
             for (var position = 0; position < items.Count; position++)
             {
-                if (
-                    items[position].Kind == SharedItemKind.State
-                    && !StateMark.IsRemoval(items[position])
-                    && !items[position].Key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
-                )
+                if (items[position].Kind == SharedItemKind.State && !StateMark.IsRemoval(items[position]))
                 {
                     yield return items[position];
                 }

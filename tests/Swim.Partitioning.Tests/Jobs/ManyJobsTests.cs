@@ -45,6 +45,22 @@ public sealed class ManyJobsTests
     }
 
     [Fact]
+    public async Task A_job_that_no_member_has_any_more_is_listed_as_absent_with_its_runs()
+    {
+        await using var service = await JobService.StartAsync(_ => { });
+        service.Cluster.GetPages().Add(new JobsPage(service.Cluster, () => Tenants(1, _ => true)));
+        await RecordAsync(service, "tenant-0", error: null);
+        await RecordAsync(service, "retired", "IOException: Full.");
+
+        var page = await ReadAsync(service, new(IsBrief: true), one => RowsOf(one, "jobs").Count > 0);
+
+        Assert.Equal(
+            ["retired absent IOException: Full.", "tenant-0 ok "],
+            RowsOf(page, "jobs").Select(row => $"{row!["name"]} {row["status"]} {row["lastError"]}").Order()
+        );
+    }
+
+    [Fact]
     public async Task Many_troubles_are_counted_and_a_whole_name_is_found_before_them()
     {
         await using var service = await JobService.StartAsync(_ => { });

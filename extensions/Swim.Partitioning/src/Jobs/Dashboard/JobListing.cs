@@ -66,14 +66,17 @@ internal static class JobListing
         DecisiveRuns decisive
     )
     {
-        var recorded = DecisiveRuns.KeyNamesIn(request.Snapshot);
+        var snapshot = request.Snapshot;
+        var ofMembers = reported.Select(job =>
+            (Key: JobState.KeyOf(job.Key), State: JobState.BytesIn(snapshot, job.Key), Reports: job.Value)
+        );
+        var recorded = JobState.AllIn(snapshot).Select(state => (state.Key, State: state.Content, Reports: new ReportedJob()));
 
         // A leadership is recorded as a run too. Only a schedule or a finished run shows that a state without reports is that of a job.
-        return from key in reported.Keys.Concat(recorded.Where(key => !reported.ContainsKey(key)))
-            let own = reported.GetValueOrDefault(key) ?? new()
-            let runs = decisive.In(request.Snapshot, key)
-            where own.Members > 0 || runs.Any(IsOfJob)
-            select new JobStatus(own.Report?.Name ?? runs[^1].Run.Name, key, own, runs, request.Now);
+        return from job in ofMembers.UnionBy(recorded, job => job.Key)
+            let runs = decisive.In(snapshot, job.Key, job.State.Span)
+            where job.Reports.Members > 0 || runs.Any(IsOfJob)
+            select new JobStatus(job.Reports.Report?.Name ?? runs[^1].Run.Name, job.State, job.Reports, runs, request.Now);
 
         static bool IsOfJob(JobRunRecord run) =>
             run.Run.ScheduledAt is not null || run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed;

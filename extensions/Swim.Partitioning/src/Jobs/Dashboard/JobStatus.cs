@@ -24,12 +24,12 @@ internal sealed record JobReport(
 
 /// <summary>How a job is doing in the whole cluster, judged from its shared runs and the reports of the members that have it.</summary>
 /// <param name="name">The name of the job.</param>
-/// <param name="keyName">Its name in the keys of its states.</param>
+/// <param name="state">The bytes of its <see cref="JobState"/>.</param>
 /// <param name="reports">The reports. There are none if only its runs are left.</param>
 /// <param name="runs">Its <see cref="DecisiveRuns"/>.</param>
 internal sealed class JobStatus(
     string name,
-    string keyName,
+    ReadOnlyMemory<byte> state,
     ReportedJob reports,
     IReadOnlyList<JobRunRecord> runs,
     DateTimeOffset now
@@ -59,7 +59,7 @@ internal sealed class JobStatus(
 
     public string Name => name;
 
-    public string KeyName => keyName;
+    public ReadOnlyMemory<byte> State => state;
 
     public int Members => reports.Members;
 

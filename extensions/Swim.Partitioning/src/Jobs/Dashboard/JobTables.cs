@@ -136,7 +136,7 @@ internal static class JobTables
     private static JobRow RowOf(JudgedJob judged, PageRequest request)
     {
         var next = NextRunOf(judged.Job.Report, request.Now);
-        var runs = ClusterJob.RunsIn(request.Snapshot, judged.Job.KeyName);
+        var runs = ClusterJob.AsSeenIn(request.Snapshot, JobState.Read(judged.Job.State.Span)?.Runs ?? []);
         return new(judged.Job, judged.Status, runs, next?.ToUniversalTime());
     }
 

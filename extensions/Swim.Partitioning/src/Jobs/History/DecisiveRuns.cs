@@ -16,10 +16,12 @@ internal sealed class DecisiveRuns
     public static DecisiveRuns Of(IMemberContext member) => member.GetOrAdd(_ => new DecisiveRuns());
 
     /// <summary>The runs of a job, the latest last.</summary>
-    public JobRunRecord[] In(SwimSnapshot<NodeIdentity> snapshot, string keyName)
-    {
-        var state = JobState.BytesIn(snapshot, keyName).Span;
+    public JobRunRecord[] In(SwimSnapshot<NodeIdentity> snapshot, string keyName) =>
+        In(snapshot, JobState.KeyOf(keyName), JobState.BytesIn(snapshot, keyName).Span);
 
+    /// <summary>The runs in the state with that key, the latest last.</summary>
+    public JobRunRecord[] In(SwimSnapshot<NodeIdentity> snapshot, string key, ReadOnlySpan<byte> state)
+    {
         if (state.IsEmpty)
         {
             return [];
@@ -27,22 +29,12 @@ internal sealed class DecisiveRuns
 
         var hash = XxHash3.HashToUInt64(state);
 
-        if (!_known.TryGetValue(keyName, out var known) || known.Hash != hash)
+        if (!_known.TryGetValue(key, out var known) || known.Hash != hash)
         {
-            _known[keyName] = known = (hash, Choose(JobState.Read(state)?.Runs ?? []));
+            _known[key] = known = (hash, Choose(JobState.Read(state)?.Runs ?? []));
         }
 
         return ClusterJob.AsSeenIn(snapshot, known.Runs);
-    }
-
-    /// <summary>The names in the keys of all states that may hold runs.</summary>
-    public static IEnumerable<string> KeyNamesIn(SwimSnapshot<NodeIdentity> snapshot)
-    {
-        var prefix = JobState.KeyOf("");
-
-        return from state in snapshot.States
-            where state.Key.StartsWith(prefix, StringComparison.Ordinal)
-            select state.Key[prefix.Length..];
     }
 
     /// <summary>Parses all states that have changed.</summary>
@@ -50,9 +42,9 @@ internal sealed class DecisiveRuns
     {
         Prune(snapshot);
 
-        foreach (var keyName in KeyNamesIn(snapshot))
+        foreach (var state in JobState.AllIn(snapshot))
         {
-            In(snapshot, keyName);
+            In(snapshot, state.Key, state.Content.Span);
         }
     }
 
@@ -61,7 +53,7 @@ internal sealed class DecisiveRuns
     {
         if (_known.Count > snapshot.StateCount)
         {
-            foreach (var key in _known.Keys.Where(key => JobState.BytesIn(snapshot, key).IsEmpty))
+            foreach (var key in _known.Keys.Where(key => !snapshot.TryGetState(key, out _)))
             {
                 _known.TryRemove(key, out _);
             }

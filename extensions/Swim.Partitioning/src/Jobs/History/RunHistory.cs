@@ -28,6 +28,13 @@ internal sealed record JobState(AppliedSchedule? Schedule, JobRunRecord[] Runs)
     public static ReadOnlyMemory<byte> BytesIn(SwimSnapshot<NodeIdentity> snapshot, string job) =>
         JobStates.Read(snapshot, "run", job);
 
+    /// <summary>The states of all jobs and leaders that have their own key.</summary>
+    public static IEnumerable<SharedItem<NodeIdentity>> AllIn(SwimSnapshot<NodeIdentity> snapshot)
+    {
+        var prefix = JobStates.PrefixOf("run");
+        return snapshot.AllStates.Where(state => state.Key.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
     /// <summary>Returns null for a state that is missing or unreadable.</summary>
     public static JobState? Read(ReadOnlySpan<byte> bytes) =>
         LeaseJson.Read(bytes, JobJson.Default.JobState) is { } state && !state.Runs.Contains(null)
