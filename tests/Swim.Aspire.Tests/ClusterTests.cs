@@ -48,9 +48,7 @@ public sealed class ClusterTests
     [Fact]
     public async Task A_deployment_never_generates_a_key()
     {
-        var key = CreateBuilder("--operation", "publish")
-            .AddSwimCluster("shop")
-            .Resource.Key!;
+        var key = CreateBuilder("--operation", "publish").AddSwimCluster("shop").Resource.Key!;
 
         Assert.True(key is { Secret: true, Default: null });
         var missing = await Assert.ThrowsAsync<MissingParameterValueException>(() =>

@@ -295,7 +295,6 @@ public sealed class HandoverRequestBytesTests
 
         public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) { }
 
-
         public bool TryDeferRequest(
             NodeIdentity destination,
             ArraySegment<SharedItem<NodeIdentity>> notices

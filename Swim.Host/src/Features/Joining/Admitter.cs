@@ -77,7 +77,7 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
 
         if (finding is Finding.Fetched fetched)
         {
-            // A member of the previous release may have no metadata. Then only a complete fetch shows that it has no mark.
+            // The metadata of peers whose syncs are off does not arrive. Then only a complete fetch shows that they have no mark.
             _hasJoinedAdmitted |= fetched.IsComplete && !_hasSeenMark && !member.Options.StrictGuarantees;
             (_hasFetched, DueAt) = (true, 0);
         }

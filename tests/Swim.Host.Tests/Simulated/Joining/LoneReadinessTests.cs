@@ -180,6 +180,21 @@ public sealed class LoneReadinessTests
             $"{Life.AtStart(seeks: false, syncs: true, Admission.Admitted).Meet(joins: true, isNewcomer).Readiness}"
         );
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("web")]
+    public void R17_12_A_member_with_syncs_is_admitted_by_members_whose_syncs_are_off(string? name)
+    {
+        var withoutSyncs = Defaults with { Name = name, Config = Defaults.Config with { Syncs = false } };
+        var old = _cluster.Start(withoutSyncs);
+        _cluster.Start(withoutSyncs, old);
+        _cluster.Run(30);
+
+        var next = _cluster.Start(Defaults, old);
+
+        _cluster.Within(120, () => next.Member.Life.Now.Admission == Admission.Admitted);
+    }
+
     [Fact]
     public void R17_12_A_member_whose_seed_is_its_own_port_on_loopback_is_ready_once_running_members_have_had_time_to_find_it()
     {

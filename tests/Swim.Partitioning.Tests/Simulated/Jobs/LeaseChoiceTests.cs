@@ -76,16 +76,23 @@ public sealed class LeaseChoiceTests
     [Theory]
     [InlineData(Form.Named)]
     [InlineData(Form.Workers)]
-    public void A_lease_is_not_left_while_a_member_without_an_origin_has_it(Form form)
+    public void A_lease_is_not_left_while_a_member_without_room_for_its_origin_has_it(Form form)
     {
-        var unmarked = Start(form, "Billing", type: null, 1);
+        var unmarked = Prepare(_cluster.Add(Defaults with { Streams = false }), form, "Billing", Other)
+            .Start();
         _cluster.Run(30);
+
+        for (var length = 0; OriginOf(unmarked) is not null; length += 10)
+        {
+            unmarked.Tag(("long", new string('x', length)));
+        }
+
         Start(form, "Shop", One, 2);
         Start(form, "Billing", Other, 2);
         _cluster.Run(60);
         AssertWorksOnce(form);
 
-        unmarked[0].Process.Stop();
+        unmarked.Process.Stop();
         _cluster.Run(30);
 
         AssertEachWorks(form, "Shop", "Billing");
@@ -205,9 +212,6 @@ public sealed class LeaseChoiceTests
         machine.Tag(("long", new string('x', 890)));
 
         Assert.Null(OriginOf(machine));
-
-        static Origin? OriginOf(VirtualMachine one) =>
-            Origin.Of(one.Member.Snapshot.GetMetadata(one.Identity));
     }
 
     [Fact]
@@ -220,6 +224,9 @@ public sealed class LeaseChoiceTests
         Assert.Equal(mark, Origin.Parse(Text)!.MarkOf(2));
         Assert.All(["", "AQ", "A", "?"], text => Assert.Null(Origin.Parse(text)));
     }
+
+    private static Origin? OriginOf(VirtualMachine one) =>
+        Origin.Of(one.Member.Snapshot.GetMetadata(one.Identity));
 
     private void AssertEachWorks(Form form, params string[] applications)
     {

@@ -77,9 +77,7 @@ public sealed class CancelledRunTests : LeasedCluster
     {
         var all = Form(3);
 
-        Assert.True(
-            all[1].Process.Job!.CancelRun() is { Run: null, Refusal: not null }
-        );
+        Assert.True(all[1].Process.Job!.CancelRun() is { Run: null, Refusal: not null });
         Assert.Equal(JobOutcome.Cancelled, all[0].Process.Job!.CancelRun().Run!.Outcome);
 
         Assert.Equal(Options.SettleTime.TotalSeconds, UntilRun(2, atMost: 15), 0.5);

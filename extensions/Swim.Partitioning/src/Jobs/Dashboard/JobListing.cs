@@ -70,13 +70,21 @@ internal static class JobListing
         var ofMembers = reported.Select(job =>
             (Key: JobState.KeyOf(job.Key), State: JobState.BytesIn(snapshot, job.Key), Reports: job.Value)
         );
-        var recorded = JobState.AllIn(snapshot).Select(state => (state.Key, State: state.Content, Reports: new ReportedJob()));
+        var recorded = JobState
+            .AllIn(snapshot)
+            .Select(state => (state.Key, State: state.Content, Reports: new ReportedJob()));
 
         // A leadership is recorded as a run too. Only a schedule or a finished run shows that a state without reports is that of a job.
         return from job in ofMembers.UnionBy(recorded, job => job.Key)
             let runs = decisive.In(snapshot, job.Key, job.State.Span)
             where job.Reports.Members > 0 || runs.Any(IsOfJob)
-            select new JobStatus(job.Reports.Report?.Name ?? runs[^1].Run.Name, job.State, job.Reports, runs, request.Now);
+            select new JobStatus(
+                job.Reports.Report?.Name ?? runs[^1].Run.Name,
+                job.State,
+                job.Reports,
+                runs,
+                request.Now
+            );
 
         static bool IsOfJob(JobRunRecord run) =>
             run.Run.ScheduledAt is not null || run.Outcome is JobOutcome.Succeeded or JobOutcome.Failed;

@@ -12,7 +12,8 @@ internal static class JobStates
     /// state under the plain key of an early release. That value counts until the job writes its own key. Otherwise the job would repeat or miss a run.
     /// </summary>
     public static ReadOnlyMemory<byte> Read(SwimSnapshot<NodeIdentity> snapshot, string kind, string job) =>
-        snapshot.TryGetState(KeyOf(kind, job), out var bytes) || snapshot.TryGetState($"{kind}/{job}", out bytes)
+        snapshot.TryGetState(KeyOf(kind, job), out var bytes)
+        || snapshot.TryGetState($"{kind}/{job}", out bytes)
             ? bytes
             : default;
 }
