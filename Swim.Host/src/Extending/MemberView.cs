@@ -94,14 +94,14 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
     public bool IsSeeking => Phase is MemberPhase.NotStarted or MemberPhase.Seeking;
 
     /// <summary>
-    /// R21.4: whether the member lacks metadata that its join should have brought. Once the fetch has ended, only older peers count, because the metadata of
+    /// R21.4: whether the member lacks metadata that its join should have brought. Once the fetch has ended, younger peers do not count, because the metadata of
     /// a newcomer is always a little late. Without syncs, a member never gets the metadata of older peers.
     /// </summary>
     public bool AwaitsMetadata =>
         HasSyncs
         && Snapshot is { } snapshot
         && snapshot.Members.Any(peer =>
-            (Phase == MemberPhase.Fetching || peer.Identity.Generation < snapshot.Identity.Generation)
+            (Phase == MemberPhase.Fetching || peer.Identity.Generation <= snapshot.Identity.Generation)
             && !snapshot.HasMetadataOf(peer.Identity)
         );
 
