@@ -29,6 +29,16 @@ public sealed class MemberControlTests : TwoMembers
     }
 
     [Theory]
+    [InlineData("join?seed=127.0.0.1:7946")]
+    [InlineData("remove?member=web-1")]
+    public async Task A_cluster_that_is_no_member_is_refused(string route)
+    {
+        await using var server = await DashboardServer.StartAsync(new FakeCluster(), Allowed);
+
+        (await server.PostAsync(route)).AssertError(HttpStatusCode.BadRequest, "needs a real member");
+    }
+
+    [Theory]
     [InlineData("tags", "", "must be JSON such as")]
     [InlineData("tags", """{"zone":"eu"}""", "must be JSON such as")]
     [InlineData("tags", """{"delete":[null]}""", "must be JSON such as")]
