@@ -120,12 +120,9 @@ internal sealed class RollingCluster : IAsyncDisposable
         // Otherwise the cluster would not have tested both releases.
         Assert.Equal(ReleasedProgram.All.Count, _lastViews.DistinctBy(view => view.Release).Count());
 
-        // A released member that hears of a refutation before the refuter's public key passes it on without its signature, which others
-        // count as forged. HandoverUpgradeTests shows that the releases accept each other's signatures.
-        var unreadable = Refusals.Unreadable.Except([nameof(SwimError.Forged)]).ToHashSet();
         Offenders.AssertNone(
             _lastViews.SelectMany(view =>
-                view.Refused.Where(refused => unreadable.Contains(refused.Key))
+                view.Refused.Where(refused => Refusals.Unreadable.Contains(refused.Key))
                     .Select(refused =>
                         $"{view.Identity} ({view.Release}) refused {refused.Value} packets: {refused.Key}"
                     )
