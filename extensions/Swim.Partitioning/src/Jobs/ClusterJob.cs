@@ -66,7 +66,8 @@ public static class ClusterJob
     public static DateTimeOffset? LastRunOf(ISwimCluster cluster, string name)
     {
         var keyName = KeyNameOf(cluster, name);
-        return RunMark.In(cluster.Snapshot, keyName) is { HasRun: true } lastRun ? lastRun.Time : null;
+        var lastRun = RunMark.In(cluster.Snapshot, keyName);
+        return lastRun is { HasRun: true } ? lastRun.Time : null;
     }
 
     /// <summary>
