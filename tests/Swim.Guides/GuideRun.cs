@@ -73,7 +73,6 @@ internal sealed partial class GuideRun(
             SendSignal signal => _terminals.SignalAsync(signal.Signal, signal.Target),
             StartPostgres => StartPostgresAsync(),
             Skip => Task.CompletedTask,
-            _ => throw new UnreachableException(),
         };
 
     private async Task WriteProgramAsync(string code)

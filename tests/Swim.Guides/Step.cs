@@ -1,7 +1,7 @@
 namespace Swim.Guides;
 
 /// <summary>One thing that a guide asks its reader to do or to see, with the line at which the page says so.</summary>
-internal abstract record Step(int Line);
+internal closed record Step(int Line);
 
 /// <summary>Replaces <c>Program.cs</c>, after stopping the former program.</summary>
 internal sealed record WriteProgram(int Line, string Code) : Step(Line);

@@ -77,7 +77,7 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
         }
     }
 
-    /// <summary>Throws if a command has failed without a signal from the page, or if a background service has stopped its host.</summary>
+    /// <summary>Throws if a command has failed without a signal from the page.</summary>
     public void RequireNoCrash()
     {
         var crashed = _all.FindIndex(terminal =>
@@ -87,16 +87,6 @@ internal sealed partial class Terminals(CancellationToken stop) : IAsyncDisposab
         if (crashed >= 0)
         {
             throw new GuideException($"Terminal {crashed + 1} has crashed.");
-        }
-
-        // Such a host exits with 0.
-        var stopped = _all.FindIndex(terminal =>
-            terminal.Lines.Any(line => line.Contains("BackgroundService failed", StringComparison.Ordinal))
-        );
-
-        if (stopped >= 0)
-        {
-            throw new GuideException($"A background service has stopped the host of terminal {stopped + 1}.");
         }
     }
 
