@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using Swim.Web.DataProtection;
 
 namespace Swim.Web.Tests.DataProtection;
@@ -15,11 +16,21 @@ public sealed class DeploymentTests : IDisposable
 
     /// <summary>What distinguishes a second deployment from the first.</summary>
     public static TheoryData<string> OtherDeployments =>
-        ["environment", "name folder", "name key", "key folder", "environment name key folder"];
+        [
+            "environment folder",
+            "environment name",
+            "name folder",
+            "name key",
+            "key folder",
+            "environment name key folder",
+        ];
 
     /// <summary>What changes in one deployment, and whether it names a key directory.</summary>
     public static MatrixTheoryData<string, bool> OrdinaryChanges =>
-        new(["nothing", "folder", "name", "key", "name accepts folder"], [false, true]);
+        new(
+            ["nothing", "folder", "name", "key", "environment", "name accepts folder", "name accepts key"],
+            [false, true]
+        );
 
     public void Dispose()
     {
@@ -38,28 +49,100 @@ public sealed class DeploymentTests : IDisposable
     }
 
     [Theory]
-    [InlineData("environment", false)]
-    [InlineData("name key folder", false)]
-    [InlineData("name", true)]
-    [InlineData("name folder", true)]
-    [InlineData("key folder", true)]
-    [InlineData("key folder provider", true)]
-    public async Task Another_deployment_gets_its_own_default_directory(
-        string difference,
-        bool isFirstRunning
-    )
+    [InlineData("name key")]
+    [InlineData("name key provider")]
+    [InlineData("name key folder")]
+    [InlineData("environment folder")]
+    [InlineData("environment key")]
+    public async Task Another_deployment_gets_its_own_default_directory(string difference)
     {
-        await using var first = await LoginSite.StartAsync(Deployed("", hasDirectory: false));
-        var login = await first.LogInAsync("ann");
+        var login = await LogInAsync(Deployed("", hasDirectory: false));
 
-        if (!isFirstRunning)
-        {
-            await first.DisposeAsync();
-        }
+        var other = await LogInAsync(Deployed(difference, hasDirectory: false));
 
         Assert.Equal("anonymous", await UserAtAsync(Deployed(difference, hasDirectory: false), login));
-        await first.DisposeAsync();
+        Assert.Equal("anonymous", await UserAtAsync(Deployed("", hasDirectory: false), other));
         Assert.Equal("ann", await UserAtAsync(Deployed("", hasDirectory: false), login));
+    }
+
+    [Fact]
+    public async Task Production_keeps_its_keys_in_a_release_folder_that_staging_has_used()
+    {
+        var login = await LogInAsync(Deployed("", hasDirectory: false));
+        await LogInAsync(Deployed("environment folder", hasDirectory: false));
+
+        Assert.Equal("ann", await UserAtAsync(Deployed("folder", hasDirectory: false), login));
+    }
+
+    [Theory]
+    [InlineData("folder", false)]
+    [InlineData("folder", true)]
+    [InlineData("environment", false)]
+    [InlineData("name", false)]
+    [InlineData("key", false)]
+    public async Task A_second_site_does_not_start_in_the_directory_of_a_running_one(
+        string difference,
+        bool hasDirectory
+    )
+    {
+        await using var live = await LoginSite.StartAsync(Deployed("", hasDirectory));
+        var clock = new FakeTimeProvider();
+        await using var demo = new LoginSite(
+            Deployed(difference, hasDirectory) with
+            {
+                Protection = keys => keys.Services.AddSingleton<TimeProvider>(clock),
+            }
+        );
+
+        var starting = demo.App.StartAsync(Deadline.Token);
+        await demo.Log.SaysAsync("Now listening");
+        var login = demo.LogInAsync("admin");
+        await Deadline.UntilAsync(HasEnded, () => "its start fails");
+
+        var refused = await Assert.ThrowsAsync<SwimStartException>(() => starting);
+        Assert.StartsWith($"login-name: The running program in {_folder["first"]}", refused.Message);
+        await Assert.ThrowsAsync<HttpRequestException>(() => login);
+
+        bool HasEnded()
+        {
+            clock.Advance(DirectoryGuard.MeetingTime / 4);
+            return starting.IsCompleted;
+        }
+    }
+
+    [Theory]
+    [InlineData("folder")]
+    [InlineData("environment")]
+    public async Task An_instance_with_a_change_starts_beside_a_member_of_its_cluster(string change)
+    {
+        await using var old = await LoginSite.StartAsync(Deployed("", hasDirectory: false));
+        var login = await old.LogInAsync("ann");
+
+        var next = Deployed(change, hasDirectory: false) with { Seed = old };
+
+        Assert.Equal("ann", await UserAtAsync(next, login));
+    }
+
+    /// <summary>IIS starts the next process of a site before it stops the previous one.</summary>
+    [Fact]
+    public async Task Processes_with_the_same_set_up_share_their_directory_as_without_Swim()
+    {
+        await using var old = await LoginSite.StartAsync(Deployed("", hasDirectory: false));
+        var login = await old.LogInAsync("ann");
+
+        Assert.Equal("ann", await UserAtAsync(Deployed("", hasDirectory: false), login));
+    }
+
+    [Fact]
+    public void Each_checkout_of_a_standalone_project_has_its_own_default_directory()
+    {
+        var profile = new DefaultFolder(_folder["profile"]);
+        var first = new Deployment("Shop", "development", ["swim"], [], "/src/one") { IsStandalone = true };
+        var directory = profile.DirectoryOf(first)!.FullName;
+        new OwnerNote(directory, first).Record();
+
+        Assert.Equal(directory, profile.DirectoryOf(first)!.FullName);
+        Assert.NotEqual(directory, profile.DirectoryOf(first with { Folder = "/src/two" })!.FullName);
     }
 
     [Theory]
@@ -126,7 +209,7 @@ public sealed class DeploymentTests : IDisposable
     {
         await LogInAsync(Deployed(""));
 
-        var login = await LogInAsync(Deployed("environment acknowledged"));
+        var login = await LogInAsync(Deployed("environment folder acknowledged"));
 
         Assert.Equal("ann", await UserAtAsync(Deployed(""), login));
     }
@@ -134,9 +217,9 @@ public sealed class DeploymentTests : IDisposable
     [Fact]
     public async Task An_owner_that_takes_another_name_frees_the_default_name()
     {
-        await LogInAsync(Deployed("environment"));
+        await LogInAsync(Deployed("environment folder"));
 
-        var login = await LogInAsync(Named(Deployed("environment"), "Staging"));
+        var login = await LogInAsync(Named(Deployed("environment folder"), "Staging"));
 
         Assert.Equal("anonymous", await UserAtAsync(Deployed(""), login));
     }
@@ -158,12 +241,12 @@ public sealed class DeploymentTests : IDisposable
         }
 
         await Assert.ThrowsAsync<OptionsValidationException>(() =>
-            LoginSite.StartAsync(Deployed("environment"))
+            LoginSite.StartAsync(Deployed("environment folder"))
         );
         await LogInAsync(Deployed(""));
         await LogInAsync(Deployed(""));
         await Assert.ThrowsAsync<OptionsValidationException>(() =>
-            LoginSite.StartAsync(Deployed("environment"))
+            LoginSite.StartAsync(Deployed("environment folder"))
         );
     }
 

@@ -108,7 +108,7 @@ public sealed class KeyRingLogicTests
             .ToList();
         Assert.Equal(Enumerable.Repeat(running.Task, LookupBudget.MaxWaiting), waiters);
         running.SetResult();
-        waiters.ForEach(_ => budget.Leave());
+        waiters.ForEach(_ => budget.Leave([], []));
 
         Assert.Equal(LookupBudget.Burst - 1, CountLookups());
         clock.Advance(TimeSpan.FromSeconds(2));
@@ -122,7 +122,7 @@ public sealed class KeyRingLogicTests
 
             while (count < 100 && budget.TryEnter(() => Task.CompletedTask) is not null)
             {
-                budget.Leave();
+                budget.Leave([], []);
                 count++;
             }
 

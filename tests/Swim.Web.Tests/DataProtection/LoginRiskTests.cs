@@ -13,16 +13,6 @@ public sealed class LoginRiskTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_running_program_in_another_folder_that_is_no_member_is_a_warning()
-    {
-        await using var first = await LoginSite.StartAsync(Deployed("first"));
-
-        await using var second = await LoginSite.StartAsync(Deployed("second"));
-
-        Assert.Contains("SetApplicationName", await second.FindsAsync("login-name"));
-    }
-
-    [Fact]
     public async Task A_wrapper_of_the_provider_is_kept_and_the_error_for_an_early_one_names_the_order()
     {
         await using var site = await LoginSite.StartAsync(new() { Protection = Wrap });

@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.DataProtection.Repositories;
+using Microsoft.AspNetCore.DataProtection.XmlEncryption;
+using Microsoft.Extensions.Logging;
 
 namespace Swim.Web.DataProtection;
 
@@ -6,14 +8,25 @@ namespace Swim.Web.DataProtection;
 /// <param name="FullName">Its path; null if the user has no profile.</param>
 internal sealed record DefaultFolder(string? FullName)
 {
-    public static DefaultFolder Find()
+    /// <summary>Encrypts the keys in this folder where ASP.NET Core encrypts its own; otherwise null.</summary>
+    public DiskProtection? Protection { get; init; }
+
+    public static DefaultFolder Find(ILoggerFactory loggers)
     {
         var isAppService = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("WEBSITE_INSTANCE_ID"));
-        return new(
-            isAppService && Environment.GetEnvironmentVariable("HOME") is { Length: > 0 } home
-                ? Path.Combine(home, "ASP.NET", "DataProtection-Keys")
-                : FileSystemXmlRepository.DefaultKeyStorageDirectory?.FullName
-        );
+
+        // All machines of an App Service plan share that folder.
+        if (isAppService && Environment.GetEnvironmentVariable("HOME") is { Length: > 0 } home)
+        {
+            return new(Path.Combine(home, "ASP.NET", "DataProtection-Keys"));
+        }
+
+        return new(FileSystemXmlRepository.DefaultKeyStorageDirectory?.FullName)
+        {
+            Protection = OperatingSystem.IsWindows()
+                ? new(new DpapiXmlEncryptor(protectToLocalMachine: false, loggers), new DpapiXmlDecryptor())
+                : null,
+        };
     }
 
     /// <summary>
@@ -33,16 +46,16 @@ internal sealed record DefaultFolder(string? FullName)
             var all = Directory.CreateDirectory(Path.Combine(FullName, "swim"));
             var prefix = $"{deployment.Prefix}-{KeyRingEntry.HashOf($"{deployment.Environment}")}-";
             var known =
-                from directory in all.EnumerateDirectories($"{prefix}*")
-                let users = new DirectoryUsers(directory.FullName, deployment)
-                let owner = users.FindOwner()
+                from directory in all.EnumerateDirectories($"{deployment.Prefix}-*")
+                let parts = new OwnerNote(directory.FullName, deployment).Compare()
+                let owner = parts is { } some ? Deployment.OwnerOf(some) : Owner.None
                 where owner == Owner.Same || (owner != Owner.Other && directory.EnumerateFiles("*.xml").Any())
-                orderby owner, users.CountDifferences(), directory.Name
+                where owner != Owner.None || directory.Name.StartsWith(prefix, StringComparison.Ordinal)
+                // Two checkouts of a project run side by side, and neither is a later release of the other.
+                where !(deployment.IsStandalone && parts?.HasFlag(NewParts.Folder) == true)
+                orderby owner, parts, directory.Name
                 select directory;
-            return known.FirstOrDefault()
-                ?? all.CreateSubdirectory(
-                    prefix + KeyRingEntry.HashOf(string.Join('\n', deployment.NoteLines))
-                );
+            return known.FirstOrDefault() ?? all.CreateSubdirectory(prefix + deployment.Hash);
         }
         catch (Exception exception) when (KeyDirectory.IsFailure(exception))
         {

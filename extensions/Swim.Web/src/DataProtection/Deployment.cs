@@ -1,3 +1,4 @@
+using System.Numerics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Host;
@@ -13,7 +14,7 @@ internal enum Owner
     /// <summary>No deployment has recorded itself.</summary>
     None,
 
-    /// <summary>Either the instance's deployment, which has changed in two ways at once, or another deployment. Only the user can tell.</summary>
+    /// <summary>Either the instance's deployment or a second site on the machine. Only the user can tell.</summary>
     Unclear,
 
     /// <summary>Another deployment.</summary>
@@ -21,9 +22,20 @@ internal enum Owner
 }
 
 /// <summary>
-/// Identifies one deployment of an application, such as its production. A deployment keeps its environment. Its cluster name, its cluster key and
-/// its folder can each change on an ordinary day, so a set-up that differs in only one of the three is still the same deployment.
+/// The parts of a set-up that the owner of a key directory has never had. If an instance could continue with several directories, it takes the one
+/// with the lowest value.
 /// </summary>
+[Flags]
+internal enum NewParts
+{
+    None = 0,
+    Folder = 1,
+    Key = 2,
+    Name = 4,
+    Environment = 8,
+}
+
+/// <summary>Identifies one deployment of an application, such as its production. A deployment keeps its keys through one change at a time.</summary>
 /// <param name="Application">The name under which the application protects its data.</param>
 /// <param name="Environment">The name of the environment, in lower case.</param>
 /// <param name="ClusterNames">The name of the cluster, and then the names that it accepts during a renaming.</param>
@@ -40,6 +52,9 @@ internal sealed record Deployment(
     private const string FolderLine = "folder ";
     private const string KeyLine = "cluster key ";
 
+    /// <inheritdoc cref="SwimNodeOptions.IsStandalone"/>
+    public bool IsStandalone { get; init; }
+
     /// <summary>The start of the names of all files and folders that belong to deployments of this application.</summary>
     public string Prefix => KeyRingEntry.HashOf(Application);
 
@@ -49,6 +64,9 @@ internal sealed record Deployment(
     /// <summary>The lines with which a note records this set-up.</summary>
     public string[] NoteLines =>
         [NameLine(ClusterNames[0]), FolderLine + Folder, .. KeyIds.Select(id => KeyLine + id)];
+
+    /// <summary>A hash that is equal for processes with the same set-up.</summary>
+    public string Hash => KeyRingEntry.HashOf(string.Join('\n', NoteLines));
 
     public static Deployment Of(IServiceProvider services, string cluster, ApplicationNames names)
     {
@@ -60,37 +78,44 @@ internal sealed record Deployment(
             [settings.Node.ClusterName, .. settings.Node.AcceptedClusterNames],
             settings.ReadKeyIds(),
             names.ContentRoot
-        );
+        )
+        {
+            IsStandalone = settings is { Node.HasDevelopmentBind: true, HasSeeds: false },
+        };
     }
+
+    /// <summary>Says whose a directory is. Two sites of one program often differ only in their folder and in their name or their key.</summary>
+    public static Owner OwnerOf(NewParts parts) =>
+        BitOperations.PopCount((uint)parts) <= 1 ? Owner.Same
+        : parts is (NewParts.Folder | NewParts.Name) or (NewParts.Folder | NewParts.Key) ? Owner.Unclear
+        : Owner.Other;
 
     /// <summary>Compares this set-up with the owner of a key directory.</summary>
-    /// <param name="note">The owner's note, which has the names, keys and folders that the owner has had.</param>
-    /// <param name="isRunning">Whether an instance of the owner runs.</param>
-    public Owner Compare(string[] note, bool isRunning)
+    /// <param name="note">The owner's note, which has the environments, names, keys and folders that the owner has had.</param>
+    public NewParts Compare(string[] note)
     {
-        var traits = Traits(note);
-        var different = CountDifferences(note);
+        var isNewEnvironment = !HasLine(note, NameLine(""));
+        var isNewName = !ClusterNames.Any(name => Array.Exists(note, line => NamesCluster(line, name)));
 
-        // A running cluster is renamed only through its accepted names, and its instances share a key.
-        return !HasLine(note, NameLine("")) || !traits.Contains(true) ? Owner.Other
-            : isRunning && (!HasName(note) || different > 1) ? Owner.Other
-            : different > 1 ? Owner.Unclear
-            : Owner.Same;
+        // Where a folder or a key is unknown, the other parts decide.
+        var isNewFolder = IsNew(note, FolderLine) ?? (isNewEnvironment || isNewName);
+        var isNewKey = IsNew(note, KeyLine) ?? (isNewName && isNewFolder);
+
+        return (isNewFolder ? NewParts.Folder : NewParts.None)
+            | (isNewKey ? NewParts.Key : NewParts.None)
+            | (isNewName ? NewParts.Name : NewParts.None)
+            | (isNewEnvironment ? NewParts.Environment : NewParts.None);
     }
-
-    /// <summary>Returns how many of this set-up's cluster name, folder and keys the owner of a note has never had.</summary>
-    public int CountDifferences(string[] note) => Traits(note).Count(has => has == false);
-
-    private bool?[] Traits(string[] note) => [HasName(note), Has(note, FolderLine), Has(note, KeyLine)];
-
-    private bool HasName(string[] note) => ClusterNames.Select(NameLine).Intersect(note).Any();
-
-    // Null if either side has no such line, as in a cluster without a key.
-    private bool? Has(string[] note, string kind) =>
-        HasLine(note, kind) && HasLine(NoteLines, kind) ? HasLine(NoteLines.Intersect(note), kind) : null;
 
     private static bool HasLine(IEnumerable<string> lines, string start) =>
         lines.Any(line => line.StartsWith(start, StringComparison.Ordinal));
+
+    private static bool NamesCluster(string line, string cluster) =>
+        line.EndsWith($" and the cluster {cluster}", StringComparison.Ordinal);
+
+    // Null if either side has no such line, as in a cluster without a key.
+    private bool? IsNew(string[] note, string kind) =>
+        HasLine(note, kind) && HasLine(NoteLines, kind) ? !HasLine(NoteLines.Intersect(note), kind) : null;
 
     private string NameLine(string cluster) => $"{Application} in {Describe(cluster)}";
 

@@ -6,13 +6,16 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Web.DataProtection;
 
 /// <summary>An entry that a <see cref="KeyDirectory"/> has, and its file.</summary>
-internal sealed record StoredEntry(KeyRingEntry Entry, FileInfo File);
+internal sealed record StoredEntry(KeyRingEntry Entry, FileInfo File, bool IsProtected = false);
 
 /// <summary>
 /// The copy of a key ring on disk. Keys and revocations are the files of <c>PersistKeysToFileSystem</c>. A deletion is an empty file with
 /// another extension, which that repository ignores. Several instances may use one directory.
 /// </summary>
-internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
+/// <param name="directory">The directory.</param>
+/// <param name="logger">The log of the key ring.</param>
+/// <param name="protection">Encrypts the keys on disk; null to store them as they are.</param>
+internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger, DiskProtection? protection = null)
 {
     private const string DeletionExtension = ".deleted";
 
@@ -32,11 +35,11 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         var stored = new List<StoredEntry>();
         directory.Create();
 
-        foreach (var (file, entry) in ReadFiles())
+        foreach (var one in ReadFiles())
         {
-            if (entry is not null)
+            if (one is not null)
             {
-                stored.Add(new StoredEntry(entry, file));
+                stored.Add(one);
             }
             else if (!_hasSkippedKey)
             {
@@ -72,6 +75,14 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
             }
         }
 
+        foreach (var plain in stored.Where(one => one is { IsProtected: false, Entry.HasPlainSecret: true }))
+        {
+            if (protection is not null)
+            {
+                Create(plain.File.Name, protection.Protect(plain.Entry), replaces: true);
+            }
+        }
+
         var deleted = entries
             .Where(one => one.Kind == EntryKind.Deletion)
             .Select(one => one.KeyId)
@@ -79,7 +90,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         var obsolete = stored.Where(one => IsObsolete(one.Entry));
 
         // Keys are removed first, so that a crash leaves no key without its revocation.
-        foreach (var (_, file) in obsolete.OrderBy(one => one.Entry.Kind != EntryKind.Key))
+        foreach (var (_, file, _) in obsolete.OrderBy(one => one.Entry.Kind != EntryKind.Key))
         {
             file.Delete();
         }
@@ -89,16 +100,22 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
     }
 
     /// <summary>Reads the entry in a file. Returns null for a file that can be skipped.</summary>
-    private static KeyRingEntry? ReadFile(FileInfo file)
+    private StoredEntry? ReadFile(FileInfo file)
     {
         // A file that this class wrote has the exact text of its entry. Other files are indented, and their white space is no part of the entry.
         var text = file.Length <= MaxEntryBytes ? File.ReadAllText(file.FullName) : null;
+        var entry = KeyRingEntry.Parse(text) is { } exact && exact.Xml == text ? exact : ReadIndented(file);
 
-        if (KeyRingEntry.Parse(text) is { } exact && exact.Xml == text)
+        if (protection is not null && entry?.ToElement() is { } key && DiskProtection.IsProtected(key))
         {
-            return exact;
+            return protection.Unprotect(key) is { } plain ? new(plain, file, IsProtected: true) : null;
         }
 
+        return entry is null ? null : new(entry, file);
+    }
+
+    private static KeyRingEntry? ReadIndented(FileInfo file)
+    {
         var element = Load(file);
         var entry = KeyRingEntry.From(element);
         return entry is null && element.Name == "revocation"
@@ -122,11 +139,11 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
         }
     }
 
-    private IEnumerable<(FileInfo File, KeyRingEntry? Entry)> ReadFiles()
+    private IEnumerable<StoredEntry?> ReadFiles()
     {
         foreach (var file in directory.EnumerateFiles("*.xml"))
         {
-            KeyRingEntry? entry;
+            StoredEntry? entry;
 
             try
             {
@@ -138,7 +155,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
                 continue;
             }
 
-            yield return (file, entry);
+            yield return entry;
         }
     }
 
@@ -151,22 +168,24 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
             return;
         }
 
+        var text = protection?.Protect(entry) ?? entry.Xml;
+
         try
         {
-            Create($"{entry.Name}.xml", entry.Xml);
+            Create($"{entry.Name}.xml", text);
         }
         catch (IOException) when (File.Exists(Path.Combine(FullName, $"{entry.Name}.xml")))
         {
             // Usually another instance with the same directory has written the entry first. Otherwise a skipped file has the same name.
             if (!Read().Exists(stored => stored.Entry.Name == entry.Name))
             {
-                Create($"{entry.Name}-{KeyRingEntry.HashOf(entry.Xml)}.xml", entry.Xml);
+                Create($"{entry.Name}-{KeyRingEntry.HashOf(text)}.xml", text);
             }
         }
     }
 
     /// <summary>Creates a file atomically. On Unix, only the file's owner may read it.</summary>
-    private void Create(string name, string text)
+    private void Create(string name, string text, bool replaces = false)
     {
         var temporary = Path.Combine(FullName, $"{Guid.NewGuid():N}.tmp");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
@@ -183,7 +202,7 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger)
                 stream.Write(Encoding.UTF8.GetBytes(text));
             }
 
-            File.Move(temporary, Path.Combine(FullName, name));
+            File.Move(temporary, Path.Combine(FullName, name), replaces);
         }
         finally
         {

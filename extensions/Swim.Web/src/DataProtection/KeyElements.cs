@@ -35,4 +35,12 @@ internal static class KeyElements
             );
         }
     }
+
+    public static void Decrypt(XElement key, IXmlDecryptor decryptor)
+    {
+        foreach (var secret in key.Descendants(Schema + "encryptedSecret").ToList())
+        {
+            secret.ReplaceWith(secret.Elements().Select(decryptor.Decrypt).ToList());
+        }
+    }
 }

@@ -35,7 +35,7 @@ internal static partial class KeyRingLog
     [LoggerMessage(
         106,
         LogLevel.Warning,
-        "A key in {Directory} is skipped, because it lacks its id or a date, or is too large"
+        "A key in {Directory} is skipped, because it lacks its id or a date, is too large, or was encrypted for another user or machine"
     )]
     public static partial void KeySkipped(ILogger logger, string directory);
 

@@ -33,7 +33,9 @@ internal sealed class KeyRingParts
         Extension = KeyRingExtension.Attach(_member, Names.Own, Store, Problems, MakeKey, _logger);
         Waits = new KeyRingWaits(Store.Replica, Extension, _member);
         Repository = new SwimXmlRepository(Store, Waits);
-        Checks = new KeyRingChecks(_member, Store, Problems, Names, _deployment);
+        Checks = new KeyRingChecks(_member, Store, Problems, Names);
+        Guard = new DirectoryGuard(_member, Store, Names, _deployment);
+        Gate = new LoginGate(_member, Store.Replica, Waits, Guard);
 
         // Data Protection makes a key when it is asked for its default one and has none.
         Task MakeKey() =>
@@ -47,6 +49,8 @@ internal sealed class KeyRingParts
     public KeyRingWaits Waits { get; }
     public SwimXmlRepository Repository { get; }
     public KeyRingChecks Checks { get; }
+    public DirectoryGuard Guard { get; }
+    public LoginGate Gate { get; }
 
     /// <summary>Schedules the syncs with the former repository; null unless the application has set another repository too.</summary>
     public KeyMirror? Mirror { get; private set; }
@@ -85,7 +89,7 @@ internal sealed class KeyRingParts
 
         if (Store.DirectoryName is null)
         {
-            Open(folder.DirectoryOf(_deployment.Value));
+            Open(folder.DirectoryOf(_deployment.Value), folder.Protection);
         }
 
         if (Store.DirectoryName is null)
@@ -100,13 +104,13 @@ internal sealed class KeyRingParts
         );
     }
 
-    private void Open(DirectoryInfo? directory)
+    private void Open(DirectoryInfo? directory, DiskProtection? protection = null)
     {
         if (directory is not null)
         {
             // This constructor warns if the directory ends with its container.
             _ = new FileSystemXmlRepository(directory, _services.GetRequiredService<ILoggerFactory>());
-            Store.Open(new KeyDirectory(directory, _logger));
+            Store.Open(new KeyDirectory(directory, _logger, protection));
         }
     }
 }

@@ -38,13 +38,15 @@ internal static class KeyRingRegistration
         _ = cluster.Length == 0 ? services.AddSwim() : services.AddSwim(cluster);
         services.AddLogging();
         services.AddSingleton(provider => new KeyRingParts(provider, cluster, directory));
-        services.TryAddSingleton(_ => DefaultFolder.Find());
+        services.TryAddSingleton(provider =>
+            DefaultFolder.Find(provider.GetRequiredService<ILoggerFactory>())
+        );
         services.AddKeyedSingleton<StartupCheck>(cluster, (provider, _) =>
-            Parts(provider).Checks.FindOtherDeployment
+            Parts(provider).Guard.FindOtherDeployment
         );
         services.AddSingleton(CreateRing);
-        services.AddSingleton<IHostedService>(CreateService);
-        services.AddSingleton<IStartupFilter>(provider => new StartupGate(Parts(provider).Waits));
+        services.AddSingleton<IHostedService>(provider => CreateService(provider, cluster));
+        services.AddSingleton<IStartupFilter>(provider => Parts(provider).Gate);
 
         // The first step keeps ASP.NET Core from choosing a repository, and the second finds one that the application has set.
         services
@@ -106,11 +108,15 @@ internal static class KeyRingRegistration
             is { } known
         && known.ImplementationFactory?.Target?.GetType().Assembly != typeof(XmlKeyManager).Assembly;
 
-    private static KeyRingService CreateService(IServiceProvider services)
+    private static KeyRingService CreateService(IServiceProvider services, string cluster)
     {
         // Reading the options runs KeyRingParts.ReplaceRepository, which must happen before the member starts.
         _ = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
-        return new KeyRingService(Parts(services), services.GetService<IHostApplicationLifetime>());
+        return new KeyRingService(
+            Parts(services),
+            services.GetMemberSettings(cluster).Node,
+            services.GetService<IHostApplicationLifetime>()
+        );
     }
 
     private static SharedKeyRing CreateRing(IServiceProvider services)

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Swim.Web.DataProtection;
 
 /// <summary>
@@ -24,6 +26,9 @@ internal sealed class KeyRingReplica
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, KeyRingEntry> _entries = new(StringComparer.Ordinal);
+
+    // The ids of the keys and deletions. Each request with a login reads them, so that needs no lock.
+    private readonly ConcurrentDictionary<Guid, bool> _known = [];
     private TaskCompletionSource _changed = new();
     private volatile int _keyCount;
     private volatile int _version;
@@ -58,13 +63,7 @@ internal sealed class KeyRingReplica
     }
 
     /// <summary>Whether the ring has this key or its deletion.</summary>
-    public bool Knows(Guid key)
-    {
-        lock (_lock)
-        {
-            return _entries.ContainsKey(KeyRingEntry.NameOfKey(key)) || IsDeleted(key);
-        }
-    }
+    public bool Knows(Guid key) => _known.ContainsKey(key);
 
     public KeyRingEntry? FindKey(Guid id)
     {
@@ -93,7 +92,14 @@ internal sealed class KeyRingReplica
 
             if (added.Count > 0)
             {
+                // The version rises first, so that a reader who finds an id also reads the keys again.
                 _version++;
+
+                foreach (var entry in added.Where(one => one.Kind is EntryKind.Key or EntryKind.Deletion))
+                {
+                    _known[entry.KeyId!.Value] = true;
+                }
+
                 changed = Interlocked.Exchange(ref _changed, new TaskCompletionSource());
             }
         }

@@ -1,21 +1,24 @@
 using Microsoft.Extensions.Hosting;
+using Swim.Host;
 
 namespace Swim.Web.DataProtection;
 
-/// <summary>Makes the host's start wait for the first exchange of keys, and fail if the keys would travel unencrypted.</summary>
-internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetime? lifetime)
-    : IHostedLifecycleService,
-        IDisposable
+/// <summary>Makes the host's start wait for the first exchange of keys, and fail if the keys would travel unencrypted or serve another site too.</summary>
+internal sealed class KeyRingService(
+    KeyRingParts parts,
+    SwimNodeOptions options,
+    IHostApplicationLifetime? lifetime
+) : IHostedLifecycleService, IDisposable
 {
     /// <summary>The category of the key ring's log. It must not change when a type is renamed, because users filter their logs by it.</summary>
     public const string LogCategory = "Swim.Web.DataProtection.KeyRingService";
 
     private static readonly TimeSpan MaxCopyWait = TimeSpan.FromSeconds(10);
 
-    /// <summary>Claims the key directory. The member has already accepted the set-up, because the member was registered first.</summary>
+    /// <summary>Begins to use the key directory. The member has already accepted the set-up, because the member was registered first.</summary>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        parts.Checks.ClaimDirectory();
+        parts.Guard.Enter(options);
         return Task.CompletedTask;
     }
 
@@ -26,6 +29,7 @@ internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetim
     {
         try
         {
+            await parts.Guard.MeetOthersAsync(cancellationToken).ConfigureAwait(false);
             await parts.Extension.Started.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
@@ -46,15 +50,15 @@ internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetim
         }
     }
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken)
+    public Task StoppingAsync(CancellationToken cancellationToken)
     {
         Dispose();
         return Task.CompletedTask;
     }
 
-    public void Dispose() => parts.Checks.Dispose();
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => parts.Guard.Dispose();
 }

@@ -28,14 +28,16 @@ internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension exte
     }
 
     /// <summary>
-    /// Looks for an unknown key in the directory and at the other instances, if the <see cref="LookupBudget"/> allows that. The task ends as soon as
-    /// the key arrives, so that an instance that does not answer delays no valid login.
+    /// Looks for unknown keys in the directory and at the other instances, if the <see cref="LookupBudget"/> allows that. The task ends as soon as
+    /// the keys arrive, so that an instance that does not answer delays no valid login.
     /// </summary>
-    public async Task LookForAsync(Guid id)
+    public async Task LookForAsync(params List<Guid> ids)
     {
         var changed = replica.Changed;
+        var members = (member.Snapshot?.Members ?? []).Select(peer => peer.Identity);
+        var wanted = ids.FindAll(id => !replica.Knows(id) && !_budget.HasMissed(id, members));
 
-        if (replica.Knows(id) || _budget.TryEnter(extension.LookUpAsync) is not { } lookup)
+        if (wanted is [] || _budget.TryEnter(extension.LookUpAsync) is not { } lookup)
         {
             return;
         }
@@ -43,12 +45,12 @@ internal sealed class KeyRingWaits(KeyRingReplica replica, KeyRingExtension exte
         using var limit = new CancellationTokenSource(MaxWait, member.StopClock);
         var ended = lookup.WaitAsync(limit.Token);
 
-        while (!replica.Knows(id) && !ended.IsCompleted)
+        while (!wanted.TrueForAll(replica.Knows) && !ended.IsCompleted)
         {
             await Task.WhenAny(ended, changed).ConfigureAwait(false);
             changed = replica.Changed;
         }
 
-        _budget.Leave();
+        _budget.Leave(wanted.FindAll(id => !replica.Knows(id)), members);
     }
 }

@@ -1,8 +1,8 @@
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Limits the work that unknown key ids cause. Anyone can put such an id into a cookie, and each lookup calls all instances and blocks the
-/// request's thread. So requests share the running lookup, new lookups are rationed, and only a few threads wait.
+/// Limits the work that unknown key ids cause. Anyone can put such an id into a cookie, and each lookup calls all instances and delays the
+/// request. So requests share the running lookup, new lookups are rationed, only a few requests wait, and a key is not looked for twice in vain.
 /// </summary>
 internal sealed class LookupBudget(TimeProvider clock)
 {
@@ -11,7 +11,12 @@ internal sealed class LookupBudget(TimeProvider clock)
     /// <summary>This many lookups may follow each other at once. After that, one may start each second.</summary>
     public const int Burst = 10;
 
+    private const int MaxMissed = 1024;
+
     private readonly Lock _lock = new();
+
+    // The keys that a lookup has not found, each with the members at that time.
+    private readonly Dictionary<Guid, HashSet<NodeIdentity>> _missed = [];
     private Task _lookup = Task.CompletedTask;
     private double _allowance = Burst;
     private long _refilledAt = clock.GetTimestamp();
@@ -53,11 +58,31 @@ internal sealed class LookupBudget(TimeProvider clock)
         }
     }
 
-    public void Leave()
+    /// <summary>Whether a lookup has missed a key, and no member has joined since. Members send their new keys without being asked.</summary>
+    public bool HasMissed(Guid id, IEnumerable<NodeIdentity> members)
     {
         lock (_lock)
         {
+            return _missed.TryGetValue(id, out var asked) && asked.IsSupersetOf(members);
+        }
+    }
+
+    /// <param name="missed">The keys that the lookup has not found.</param>
+    /// <param name="members">The members when the lookup began.</param>
+    public void Leave(List<Guid> missed, IEnumerable<NodeIdentity> members)
+    {
+        var asked = members.ToHashSet();
+
+        lock (_lock)
+        {
             _waiting--;
+
+            if (_missed.Count >= MaxMissed)
+            {
+                _missed.Clear();
+            }
+
+            missed.ForEach(id => _missed[id] = asked);
         }
     }
 }

@@ -18,10 +18,6 @@ internal sealed class RenamedProtector(
     KeyRingReplica replica
 ) : IPersistedDataProtector
 {
-    // In a payload, the id of the key follows a fixed header.
-    private const int KeyIdStart = 4;
-    private const int KeyIdEnd = KeyIdStart + 16;
-
     public IDataProtector CreateProtector(string purpose) =>
         new RenamedProtector(
             current.CreateProtector(purpose),
@@ -70,7 +66,7 @@ internal sealed class RenamedProtector(
     /// Returns the key that a payload names; null if the key is unknown. Trying another application name would then only repeat the key's lookup.
     /// </summary>
     private KeyRingEntry? KeyOf(byte[] payload) =>
-        payload.Length < KeyIdEnd ? null : replica.FindKey(new Guid(payload.AsSpan(KeyIdStart..KeyIdEnd)));
+        ProtectedPayload.KeyOf(payload) is { } id ? replica.FindKey(id) : null;
 
     private byte[] UnprotectAs(string name, byte[] payload, bool ignoresRevocation, out bool wasRevoked) =>
         ((IPersistedDataProtector)named(name)).DangerousUnprotect(

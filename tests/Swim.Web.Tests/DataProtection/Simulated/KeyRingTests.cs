@@ -75,6 +75,24 @@ public sealed class KeyRingTests
     }
 
     [Fact]
+    public void A_key_that_no_instance_has_is_looked_for_again_only_after_a_member_has_joined()
+    {
+        var (one, _) = Pair();
+        var lost = Guid.NewGuid();
+        Await(one.LookFor(lost));
+        var calls = one.Calls;
+
+        Assert.True(one.LookFor(lost).IsCompleted);
+        Assert.Equal(calls, one.Calls);
+
+        Start(one.Machine);
+        _cluster.Run(20);
+        calls = one.Calls;
+        Await(one.LookFor(lost));
+        Assert.True(one.Calls > calls);
+    }
+
+    [Fact]
     public void Lookups_that_have_ended_leave_room_for_later_ones()
     {
         var (one, theirs) = BesideOneThatOnlyAnswers();
