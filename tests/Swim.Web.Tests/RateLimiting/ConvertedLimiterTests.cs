@@ -3,7 +3,7 @@ using Swim.Web.Tests.RateLimiting.Differential;
 
 namespace Swim.Web.Tests.RateLimiting;
 
-/// <summary>R27.5, R27.8, R27.10, R27.12: what a limiter that replaces one of Microsoft's says about itself, and the warnings for likely mistakes.</summary>
+/// <summary>R27.5, R27.8, R27.10, R27.12: what a limiter that replaces one of Microsoft's says about itself, and the errors for likely mistakes.</summary>
 public sealed class ConvertedLimiterTests
 {
     private static readonly FixedWindowRateLimiterOptions Three = new()
@@ -16,15 +16,36 @@ public sealed class ConvertedLimiterTests
         Period = TimeSpan.FromMinutes(1),
     };
 
-    [Theory, InlineData(false), InlineData(true)]
-    public void R27_12_A_second_partition_without_a_key_throws_instead_of_sharing_the_count(bool isChained)
+    [Fact]
+    public async Task R27_12_A_total_without_a_key_counts_all_users_in_whose_chains_it_is()
     {
         var limit = new VirtualLimiters(1).Limits[0];
-        using var limiter = Partitioned(_ =>
-            isChained
-                ? RateLimiter.CreateChained(limit.CreateFixedWindowLimiter(Three))
-                : limit.CreateFixedWindowLimiter(Three)
+        FixedWindowRateLimiterOptions eight = new() { PermitLimit = 8, Window = 2 * Three.Window };
+        using var limiter = Partitioned(user =>
+            RateLimiter.CreateChained(
+                limit.CreateFixedWindowLimiter(user, Three),
+                limit.CreateFixedWindowLimiter(eight)
+            )
         );
+        var granted = 0;
+
+        for (var user = 0; user < 10; user++)
+        {
+            var lease =
+                user % 2 == 0
+                    ? limiter.AttemptAcquire($"{user}")
+                    : await limiter.AcquireAsync($"{user}", 1, Deadline.Token);
+            granted += lease.IsAcquired ? 1 : 0;
+        }
+
+        Assert.Equal(8, granted);
+    }
+
+    [Fact]
+    public void R27_12_A_second_partition_without_a_key_throws_instead_of_sharing_the_count()
+    {
+        var limit = new VirtualLimiters(1).Limits[0];
+        using var limiter = Partitioned(_ => limit.CreateFixedWindowLimiter(Three));
         Assert.True(limiter.AttemptAcquire("ann").IsAcquired);
 
         var error = Assert.Throws<InvalidOperationException>(() => limiter.AttemptAcquire("bob"));
@@ -54,11 +75,10 @@ public sealed class ConvertedLimiterTests
         idle.AttemptAcquire("all");
         members.Run(11);
         Assert.False(idle.AttemptAcquire("successor").IsAcquired);
-        Assert.DoesNotContain(403, members.Log.Ids);
     }
 
     [Fact]
-    public void Many_limiters_without_a_key_get_a_warning_unless_each_is_disposed_before_the_next()
+    public void R27_12_A_fifth_limiter_without_a_key_throws_unless_another_is_disposed()
     {
         var members = new VirtualLimiters(1);
         var limit = members.Limits[0];
@@ -69,9 +89,14 @@ public sealed class ConvertedLimiterTests
             limit.CreateFixedWindowLimiter("", Three);
         }
 
-        Assert.DoesNotContain(403, members.Log.Ids);
-        _ = Enumerable.Range(0, 5).Select(_ => limit.CreateFixedWindowLimiter(Three)).ToList();
-        Assert.Single(members.Log.Ids, 403);
+        var four = Enumerable.Range(0, 4).Select(_ => limit.CreateFixedWindowLimiter(Three)).ToList();
+
+        var error = Assert.Throws<InvalidOperationException>(() => limit.CreateFixedWindowLimiter(Three));
+        Assert.Contains("CreateFixedWindowLimiter(key, options)", error.Message);
+        four[0].Dispose();
+        four[0].Dispose();
+        Assert.True(limit.CreateFixedWindowLimiter(Three).AttemptAcquire().IsAcquired);
+        Assert.Throws<InvalidOperationException>(() => limit.CreateFixedWindowLimiter(Three));
     }
 
     [Theory]

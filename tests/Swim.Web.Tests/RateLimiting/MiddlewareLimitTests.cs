@@ -142,8 +142,6 @@ public sealed class MiddlewareLimitTests
             Assert.Equal("True True False", await response.Content.ReadAsStringAsync(Deadline.Token));
         }
 
-        Assert.All(sites.All, site => Assert.DoesNotContain(405, site.Log.Ids));
-
         static async Task<string> AttemptAndAcquireAsync(HttpContext context, string user)
         {
             using var limiter = context.GetSwimRateLimit("own").CreateFixedWindowLimiter(user, Window(2));
@@ -153,45 +151,45 @@ public sealed class MiddlewareLimitTests
         }
     }
 
-    [Theory]
-    [InlineData(false, true)]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(true, true, true)]
-    public async Task R27_8_The_middleware_blocks_no_thread_while_the_owner_is_silent(
-        bool passesOptions,
-        bool isOfContext,
-        bool isWrapped = false
-    )
+    [Fact]
+    public async Task R27_8_A_middleware_that_is_passed_its_options_counts_a_granted_request_once()
     {
-        await using var sites = new LimitedSites { PassesOptionsToMiddleware = passesOptions };
+        await using var global = PartitionedRateLimiter.Create<HttpContext, string>(_ =>
+            RateLimitPartition.GetFixedWindowLimiter("all", _ => Window(20))
+        );
+        await using var sites = new LimitedSites
+        {
+            PassesOptionsToMiddleware = true,
+            Limits = limits =>
+                limits
+                    .AddPolicy("user", context =>
+                        context
+                            .GetSwimRateLimit("user")
+                            .GetFixedWindowLimiter(context.TraceIdentifier, _ => Window(5))
+                    )
+                    .GlobalLimiter = global,
+            Map = app => app.MapGet("/", () => "").RequireRateLimiting("user"),
+        };
+        await sites.StartAsync(2);
+
+        Assert.Equal(20, await sites.GrantedAsync("/", 22));
+    }
+
+    [Fact]
+    public async Task R27_8_The_middleware_blocks_no_thread_while_the_owner_is_silent()
+    {
+        await using var sites = new LimitedSites
+        {
+            Limits = limits =>
+                limits.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, string>(context =>
+                    context
+                        .GetSwimRateLimit("user")
+                        .GetFixedWindowLimiter(context.TraceIdentifier, _ => Window(5))
+                ),
+        };
         await sites.StartAsync(2);
         var (asker, owner) = (sites.All[0].Services, NamedLimits.In(sites.All[1].Services));
-        var options = new RateLimiterOptions
-        {
-            GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, string>(context =>
-                (
-                    isOfContext ? context.GetSwimRateLimit("user") : asker.GetSwimRateLimit("user")
-                ).GetFixedWindowLimiter(context.TraceIdentifier, _ => Window(5))
-            ),
-        };
-        options.GlobalLimiter = isWrapped ? new Wrapper(options.GlobalLimiter) : options.GlobalLimiter;
-        var app = new ApplicationBuilder(asker);
-
-        if (passesOptions)
-        {
-            app.UseRateLimiter(options);
-        }
-        else
-        {
-            var shared = asker.GetRequiredService<IOptions<RateLimiterOptions>>().Value;
-            shared.GlobalLimiter = new SinglePassLimiter(
-                options.GlobalLimiter,
-                NamedLimits.In(asker).SinglePass!
-            );
-            app.UseRateLimiter();
-        }
-
+        var app = new ApplicationBuilder(asker).UseRateLimiter();
         app.Run(_ => Task.CompletedTask);
         var pipeline = app.Build();
         List<Task> requests = [];
@@ -283,20 +281,4 @@ public sealed class MiddlewareLimitTests
         context
             .GetSwimRateLimit("user")
             .GetFixedWindowLimiter($"{context.Request.RouteValues["user"]}", _ => Window(5));
-
-    private sealed class Wrapper(PartitionedRateLimiter<HttpContext> inner)
-        : PartitionedRateLimiter<HttpContext>
-    {
-        public override RateLimiterStatistics? GetStatistics(HttpContext resource) =>
-            inner.GetStatistics(resource);
-
-        protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount) =>
-            inner.AttemptAcquire(resource, permitCount);
-
-        protected override ValueTask<RateLimitLease> AcquireAsyncCore(
-            HttpContext resource,
-            int permitCount,
-            CancellationToken cancellationToken
-        ) => inner.AcquireAsync(resource, permitCount, cancellationToken);
-    }
 }

@@ -10,8 +10,6 @@ namespace Swim.Web.RateLimiting;
 /// <summary>The member of an application that has its rate limits, and their options.</summary>
 internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Options)
 {
-    private SinglePassUse SinglePass { get; } = new();
-
     /// <summary>Registers the rate limits, unless an earlier call has.</summary>
     public static LimitRegistration Of(ISwimBuilder builder)
     {
@@ -33,10 +31,7 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
         services.AddSingleton(registration.Attach);
         builder.AddExtension((provider, _) => provider.GetRequiredService<NamedLimits>());
         services.PostConfigure<RateLimiterOptions>(middleware =>
-            middleware.GlobalLimiter = new SinglePassLimiter(
-                middleware.GlobalLimiter,
-                registration.SinglePass
-            )
+            middleware.GlobalLimiter = new SinglePassLimiter(middleware.GlobalLimiter)
         );
         return registration;
     }
@@ -50,10 +45,7 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
         driver.When(member.Started, _ =>
             member.Cluster?.GetPages().GetOrAdd(LimitsPage.PageName, () => new LimitsPage(Report))
         );
-        return new NamedLimits(driver, options, services.GetRequiredService<IHttpContextAccessor>(), logger)
-        {
-            SinglePass = SinglePass,
-        };
+        return new NamedLimits(driver, options, services.GetRequiredService<IHttpContextAccessor>());
 
         LimitsReport Report()
         {
@@ -67,8 +59,7 @@ internal sealed record LimitRegistration(string Cluster, SwimRateLimitOptions Op
 internal sealed class NamedLimits(
     ExtensionDriver<RateLimitExtension> driver,
     SwimRateLimitOptions options,
-    IHttpContextAccessor requests,
-    ILogger logger
+    IHttpContextAccessor requests
 )
 {
     private const int MaxNameLength = 64;
@@ -79,8 +70,6 @@ internal sealed class NamedLimits(
     > _limits = [];
 
     public ExtensionDriver<RateLimitExtension> Driver => driver;
-
-    public SinglePassUse? SinglePass { get; init; }
 
     public static NamedLimits In(IServiceProvider services) =>
         services.GetService<NamedLimits>()
@@ -101,11 +90,10 @@ internal sealed class NamedLimits(
     private (SwimRateLimit ForRequests, SwimRateLimit ForOthers) Create(string name)
     {
         using var scope = driver.Enter();
-        var source = new LimitSource(driver, scope.Extension.LimitOf(name), new UseWarnings(name, logger))
+        var source = new LimitSource(driver, scope.Extension.LimitOf(name))
         {
             Requests = requests,
             BlocksForOwner = options.BlockForOwner,
-            SinglePass = SinglePass,
         };
         return (new(source with { IsForRequests = true }), new(source));
     }

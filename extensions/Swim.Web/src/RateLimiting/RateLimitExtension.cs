@@ -104,8 +104,7 @@ internal sealed class RateLimitExtension : Extension
         LimitKey key,
         LimitRule rule,
         int permits,
-        QueueRule queue,
-        bool canWait
+        QueueRule queue
     )
     {
         // The lock is held throughout, because another limiter with the same key could otherwise change the key's rule in between.
@@ -113,7 +112,7 @@ internal sealed class RateLimitExtension : Extension
         {
             if (limit.FindKeyForLocalDecision(key, rule) is { } known)
             {
-                var local = new PermitRequest(known, permits, queue, canWait);
+                var local = new PermitRequest(known, permits, queue);
 
                 if (driver.Shared.Client.TryDecideLocally(local, driver.ReadTicks()))
                 {
@@ -124,12 +123,7 @@ internal sealed class RateLimitExtension : Extension
         }
 
         using var scope = driver.Enter();
-        var request = new PermitRequest(
-            scope.Extension.LocalKeyOf(limit, key, rule),
-            permits,
-            queue,
-            canWait
-        );
+        var request = new PermitRequest(scope.Extension.LocalKeyOf(limit, key, rule), permits, queue);
         limit.LatestKey = request.Key;
 
         scope.Extension.Client.Acquire(request);

@@ -74,7 +74,7 @@ public sealed class SwimRateLimit
 
     /// <summary>Creates a limiter with a fixed window that all instances share, for example for a Polly pipeline.</summary>
     /// <param name="options">The options, which should be the same at all instances.</param>
-    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name and period share one count. Only one of them may be a partition.</returns>
+    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name and period share one count. Only one of them may be a whole partition, and at most four may exist outside of partitions.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public RateLimiter CreateFixedWindowLimiter(FixedWindowRateLimiterOptions options) =>
         new KeylessLimiter(_source, LimiterOptions.Of(options));
@@ -90,7 +90,7 @@ public sealed class SwimRateLimit
 
     /// <summary>Creates a limiter with a sliding window that all instances share, for example for a Polly pipeline.</summary>
     /// <param name="options">The options, which should be the same at all instances.</param>
-    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name and period share one count. Only one of them may be a partition.</returns>
+    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name and period share one count. Only one of them may be a whole partition, and at most four may exist outside of partitions.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public RateLimiter CreateSlidingWindowLimiter(SlidingWindowRateLimiterOptions options) =>
         new KeylessLimiter(_source, LimiterOptions.Of(options));
@@ -106,7 +106,7 @@ public sealed class SwimRateLimit
 
     /// <summary>Creates a limiter with a token bucket that all instances share, for example for a Polly pipeline.</summary>
     /// <param name="options">The options, which should be the same at all instances.</param>
-    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name and period share one count. Only one of them may be a partition.</returns>
+    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name and period share one count. Only one of them may be a whole partition, and at most four may exist outside of partitions.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public RateLimiter CreateTokenBucketLimiter(TokenBucketRateLimiterOptions options) =>
         new KeylessLimiter(_source, LimiterOptions.Of(options));
@@ -128,7 +128,7 @@ public sealed class SwimRateLimit
 
     /// <summary>Creates a limiter with a limit on concurrent requests that all instances share, for example for a Polly pipeline.</summary>
     /// <param name="options">The options, which should be the same at all instances.</param>
-    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name share one count. Only one of them may be a partition.</returns>
+    /// <returns>The limiter. It has no key, so all limiters that this overload makes with this name share one count. Only one of them may be a whole partition, and at most four may exist outside of partitions.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
     public RateLimiter CreateConcurrencyLimiter(ConcurrencyLimiterOptions options) =>
         new KeylessLimiter(_source, LimiterOptions.Of(options));

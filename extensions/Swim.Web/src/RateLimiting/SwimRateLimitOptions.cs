@@ -19,8 +19,7 @@ public sealed class SwimRateLimitOptions
 
     /// <summary>
     /// Whether <c>GetStatistics</c> blocks its thread until the instance that counts the key has answered, which takes a round trip and at most
-    /// <see cref="OwnerTimeout"/>. The default is false, and the statistics are then those of the last answer. With true, a middleware whose
-    /// options were passed to <c>UseRateLimiter</c> blocks too.
+    /// <see cref="OwnerTimeout"/>. The default is false, and the statistics are then those of the last answer.
     /// </summary>
     public bool BlockForOwner { get; set; }
 

@@ -21,7 +21,6 @@ internal static class Difference
     public const string Disposal = "A disposed limiter";
     public const string Segments = "`SegmentsPerWindow`";
     public const string RefusedRequests = "A request that a policy refuses";
-    public const string PassedOptions = "`UseRateLimiter(options)`";
     public const string MiddlewareMetrics = "The middleware's metrics";
 
     /// <summary>The first cell of each row.</summary>

@@ -37,8 +37,7 @@ public sealed class ListedDifferenceTests
         [Difference.PartitionLife] = (Plain(UsedPartitionIsIdle), false, true),
         [Difference.Disposal] = (Plain(DisposedLimiterHasStatistics), false, true),
         [Difference.Segments] = (Plain(TakesManySegments), true, false),
-        [Difference.RefusedRequests] = (side => CountedByGlobalLimiterAsync(side, limit: 3, false), 7L, 5L),
-        [Difference.PassedOptions] = (CountsAGrantedRequestTwiceAsync, false, true),
+        [Difference.RefusedRequests] = (side => CountedByGlobalLimiterAsync(side, limit: 3), 7L, 5L),
         [Difference.MiddlewareMetrics] = (CountsRequestsWithoutAPolicyAsync, false, true),
     };
 
@@ -246,18 +245,14 @@ public sealed class ListedDifferenceTests
             is null;
     }
 
-    private static async Task<object?> CountsAGrantedRequestTwiceAsync(Side side) =>
-        (long)(await CountedByGlobalLimiterAsync(side, limit: 5, passesOptions: true))! > 5;
-
     /// <summary>Sends five requests through a global limiter of Microsoft's to a policy, and returns how many the global limiter has counted.</summary>
-    private static async Task<object?> CountedByGlobalLimiterAsync(Side side, int limit, bool passesOptions)
+    private static async Task<object?> CountedByGlobalLimiterAsync(Side side, int limit)
     {
         await using var global = PartitionedRateLimiter.Create<HttpContext, string>(_ =>
             new LimitShape(LimiterKind.FixedWindow, 100).Partition(null, "")
         );
         await using var sites = new LimitedSites
         {
-            PassesOptionsToMiddleware = passesOptions,
             Limits = limits =>
                 limits
                     .AddPolicy("policy", context =>

@@ -70,7 +70,7 @@ internal sealed class VirtualLimiters
     private void Attach(VirtualProcess process)
     {
         var driver = RateLimitExtension.Attach(process.Context, new(), Log.Logger);
-        var limits = new NamedLimits(driver, new(), new HttpContextAccessor(), Log.Logger);
+        var limits = new NamedLimits(driver, new(), new HttpContextAccessor());
         Limits.Add(limits.Get("test", isForRequests: false));
         _local.Add(driver.Shared.LimitOf("test"));
     }

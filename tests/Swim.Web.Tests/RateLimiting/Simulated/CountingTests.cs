@@ -186,34 +186,6 @@ public sealed class CountingTests : LimitedCluster
         Assert.False(IsGranted(All[1].Acquire(rule, key)));
     }
 
-    [Fact]
-    public void An_attempt_and_the_request_that_follows_it_count_once()
-    {
-        var key = All[0].OwnedKey(Five, All);
-
-        for (var i = 0; i < 4; i++)
-        {
-            Assert.Equal(PermitResult.Undecided, All[1].Attempt(Five, key).Result);
-            Assert.True(IsGranted(All[1].Acquire(Five, key)));
-        }
-
-        Assert.Equal(1, Granted(5, Five, key, All[2]));
-    }
-
-    [Fact]
-    public void An_attempt_fetches_the_permit_for_the_next_one()
-    {
-        var key = All[0].OwnedKey(Five, All);
-        var granted = 0;
-
-        for (var i = 0; i < 20; i++, Cluster.Run(1))
-        {
-            granted += All[1].Attempt(Five, key).Result == PermitResult.Granted ? 1 : 0;
-        }
-
-        Assert.Equal(5, granted);
-    }
-
     [
         Theory,
         InlineData(QueueProcessingOrder.OldestFirst, "GG-R"),

@@ -76,8 +76,6 @@ internal sealed class VirtualLimits
         string name = "test"
     ) => Request(rule, key, permits, new QueueRule(queue, order), name);
 
-    public PermitRequest Attempt(LimitRule rule, string key) => Request(rule, key, 1, null, "test");
-
     public void Release(PermitRequest request)
     {
         using var scope = Driver.Enter();
@@ -98,20 +96,12 @@ internal sealed class VirtualLimits
         Driver = RateLimitExtension.Attach(process.Context, options, process.Log);
     }
 
-    private PermitRequest Request(LimitRule rule, string key, int permits, QueueRule? queue, string name)
+    private PermitRequest Request(LimitRule rule, string key, int permits, QueueRule queue, string name)
     {
         using var scope = Driver.Enter();
         var limit = scope.Extension.LimitOf(name);
         return RateLimitExtension
-            .Acquire(
-                Driver,
-                limit,
-                KeyOf(rule, key, name),
-                rule,
-                permits,
-                queue ?? default,
-                canWait: queue is not null
-            )
+            .Acquire(Driver, limit, KeyOf(rule, key, name), rule, permits, queue)
             .Request;
     }
 }

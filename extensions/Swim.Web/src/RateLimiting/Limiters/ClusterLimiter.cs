@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Swim.Host;
@@ -7,12 +6,7 @@ namespace Swim.Web.RateLimiting;
 
 /// <summary>A named limit at its member.</summary>
 /// <param name="Driver">The rate limiters of the member.</param>
-/// <param name="Warnings">Logs the uses of the limit that are probably mistakes.</param>
-internal sealed record LimitSource(
-    ExtensionDriver<RateLimitExtension> Driver,
-    LocalLimit Limit,
-    UseWarnings Warnings
-)
+internal sealed record LimitSource(ExtensionDriver<RateLimitExtension> Driver, LocalLimit Limit)
 {
     /// <summary>Finds the current HTTP request.</summary>
     public required IHttpContextAccessor Requests { get; init; }
@@ -20,21 +14,15 @@ internal sealed record LimitSource(
     /// <summary>Whether the limit is for incoming requests, so that its decisions affect the current request.</summary>
     public bool IsForRequests { get; init; }
 
-    /// <summary>Whether the statistics and the attempts of the middleware wait for the owner of a key too.</summary>
+    /// <summary>Whether the statistics wait for the owner of a key too.</summary>
     public bool BlocksForOwner { get; init; }
 
     public bool IgnoresCase { get; init; }
 
-    /// <summary>For each count without a key, the one partition that uses it.</summary>
-    public ConcurrentDictionary<LimitKey, KeylessLimiter> KeylessPartitions { get; } = [];
-
-    /// <summary>Tells whether the middleware has a <see cref="SinglePassLimiter"/>. If so, every attempt during a request comes from the application.</summary>
-    public SinglePassUse? SinglePass { get; init; }
+    public KeylessUsers Keyless { get; } = new();
 
     /// <summary>The HTTP request that is being limited; null if the limit is for something else.</summary>
     public HttpContext? LimitedRequest => IsForRequests ? Requests.HttpContext : null;
-
-    public bool MayBeAttemptOfMiddleware => SinglePass?.IsSeen != true && Requests.HttpContext is not null;
 }
 
 /// <summary>The <see cref="RateLimiter"/> of one key. Its count and its queue are in the extension, so they outlast this object.</summary>
@@ -93,32 +81,10 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         Require(permitCount);
         var context = source.LimitedRequest;
 
-        if (WasCounted(context))
-        {
-            return PermitLeases.Granted(options.Rule);
-        }
-
-        if (!source.MayBeAttemptOfMiddleware)
-        {
-            return Conclude(Attempt(permitCount, canWait: true), context);
-        }
-
-        // R27.8: the middleware's attempt must not block, and the caller is looked up only if an attempt without a wait fails.
-        var request = Attempt(permitCount, source.BlocksForOwner);
-        var willBeRepeated = request.Result != PermitResult.Granted && Callers.IsMiddleware();
-
-        if (request.Result != PermitResult.Granted && !willBeRepeated && !request.CanWait)
-        {
-            request = Attempt(permitCount, canWait: true);
-        }
-
-        if (context is not null)
-        {
-            RequestAttempts.Of(context).Note(request);
-        }
-
-        // The middleware repeats a failed attempt, so only the repetition may affect the statistics and the response.
-        return willBeRepeated ? LeaseOf(request) : Conclude(request, context);
+        // R27.8: an attempt waits for the owner, because a middleware that repeats it would have earlier limiters count the request twice.
+        return WasCounted(context)
+            ? PermitLeases.Granted(options.Rule)
+            : Conclude(Block(Begin(permitCount, options.Queue with { Limit = 0 })), context);
     }
 
     protected override ValueTask<RateLimitLease> AcquireAsyncCore(
@@ -129,12 +95,12 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         Require(permitCount);
         var context = source.LimitedRequest;
 
-        if (WasCounted(context) || IsRepetitionOfGrant(context, permitCount))
+        if (WasCounted(context))
         {
             return new(PermitLeases.Granted(options.Rule));
         }
 
-        var (request, ended) = Begin(permitCount, options.Queue, canWait: true);
+        var (request, ended) = Begin(permitCount, options.Queue);
         return ended is null
             ? new(Conclude(request, context))
             : WaitAsync(request, ended, context, cancellationToken);
@@ -161,15 +127,9 @@ internal abstract class ClusterLimiter(LimitSource source, string keyText, Limit
         options.Rule.Kind != LimitKind.Concurrency
         && context?.Features.Get<RequestFlags>()?.Elsewhere.Contains((ulong)Key.Digest) == true;
 
-    private bool IsRepetitionOfGrant(HttpContext? context, int permitCount) =>
-        context?.Features.Get<RequestAttempts>()?.TryReuseGrant(Key, permitCount, source.Warnings) == true;
-
     /// <summary>Begins a request. Returns the request, and a task that completes with it; the task is null if the request already has its result.</summary>
-    private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue, bool canWait) =>
-        RateLimitExtension.Acquire(source.Driver, source.Limit, Key, options.Rule, permits, queue, canWait);
-
-    private PermitRequest Attempt(int permits, bool canWait) =>
-        Block(Begin(permits, options.Queue with { Limit = 0 }, canWait));
+    private (PermitRequest Request, Task? Ended) Begin(int permits, QueueRule queue) =>
+        RateLimitExtension.Acquire(source.Driver, source.Limit, Key, options.Rule, permits, queue);
 
     private (PermitRequest Request, Task? Ended) BeginLook()
     {

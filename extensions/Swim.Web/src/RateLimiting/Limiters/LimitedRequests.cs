@@ -35,37 +35,19 @@ internal static class LimitedRequests
     }
 }
 
-/// <summary>Knows whether the application's middleware has a <see cref="SinglePassLimiter"/>, which shows only when a request passes it.</summary>
-internal sealed class SinglePassUse
-{
-    public bool IsSeen { get; private set; }
-
-    // The flag is written only once, because each request calls this method, and a write would invalidate the other processors' cache line.
-    public void Note()
-    {
-        if (!IsSeen)
-        {
-            IsSeen = true;
-        }
-    }
-}
-
 /// <summary>
 /// R27.8: wraps the middleware's global limiter, which may be null, and fails every attempt. The middleware first attempts all limiters of a request,
-/// and acquires them all again if one limiter needs a round trip. The limiters before that limiter would then count the request twice. Failing the
-/// first attempt makes the middleware acquire each limiter only once.
+/// which would block its thread while a limiter waits for an owner. Failing the first attempt makes the middleware acquire each limiter
+/// asynchronously, and only once.
 /// </summary>
-internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? global, SinglePassUse use)
+internal sealed class SinglePassLimiter(PartitionedRateLimiter<HttpContext>? global)
     : PartitionedRateLimiter<HttpContext>
 {
     public override RateLimiterStatistics? GetStatistics(HttpContext resource) =>
         global?.GetStatistics(resource);
 
-    protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount)
-    {
-        use.Note();
-        return PermitLeases.Undecided;
-    }
+    protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount) =>
+        PermitLeases.Undecided;
 
     protected override ValueTask<RateLimitLease> AcquireAsyncCore(
         HttpContext resource,

@@ -11,7 +11,7 @@ internal static class PermitLeases
     /// <summary>The result of an attempt that must be repeated with <c>AcquireAsync</c>.</summary>
     public static readonly RateLimitLease Undecided = new Refusal(
         TimeSpan.FromTicks(PermitCount.PollTime),
-        "The GlobalLimiter and the middleware decide no attempt that would block a thread. Call AcquireAsync."
+        "The GlobalLimiter decides no attempt, because that could block a thread. Call AcquireAsync."
     );
 
     // Microsoft's leases name the metadata of their limiter even if they are granted and have none.
@@ -28,7 +28,6 @@ internal static class PermitLeases
     public static RateLimitLease Refused(PermitRequest request) =>
         request.Result switch
         {
-            PermitResult.Undecided => Undecided,
             PermitResult.Abandoned => new Refusal(TimeSpan.FromSeconds(1), "The limiter has stopped."),
             _ => new Refusal(RoundUp(request.RetryAfter), "The limit of all instances is reached."),
         };

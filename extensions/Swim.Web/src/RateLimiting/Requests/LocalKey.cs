@@ -86,9 +86,6 @@ internal sealed class LocalKey(LocalLimit limit, LimitKey key, LimitRule rule) :
     /// <summary>The open question that also prefetches permits, because one at a time is enough.</summary>
     public PermitQuestion? PrefetchQuestion { get; set; }
 
-    /// <summary>The open question of an attempt that could not wait for its answer.</summary>
-    public PermitQuestion? AttemptQuestion { get; set; }
-
     /// <summary>The count of the permits that this instance has granted without the owner; null until the local quota is first used.</summary>
     public PermitCount? LocalQuota { get; private set; }
 

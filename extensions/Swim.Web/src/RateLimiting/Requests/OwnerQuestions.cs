@@ -62,39 +62,11 @@ internal sealed class OwnerQuestions : ILinkUser
                 : _effects.View.Phase is not (MemberPhase.Fetching or MemberPhase.Joined)
         );
 
-    /// <summary>
-    /// R27.8: asks the owner for a request's permits. An attempt that cannot wait ends at once, but its question is still sent. The request that
-    /// follows the attempt takes that question over, so the owner counts the permits only once.
-    /// </summary>
+    /// <summary>Asks the owner for a request's permits.</summary>
     public void Ask(PermitRequest request)
     {
-        var key = request.Key;
-
-        if (!request.CanWait)
-        {
-            request.End(PermitResult.Undecided, PermitCount.PollTime);
-
-            if (key.AttemptQuestion is null)
-            {
-                key.AttemptQuestion = Open(request);
-                Route(key.AttemptQuestion);
-            }
-
-            return;
-        }
-
         request.IsAsking = true;
-
-        if (key.AttemptQuestion is { } ahead && ahead.Acquire.Permits == request.Permits)
-        {
-            ahead.Request = request;
-            key.AttemptQuestion = null;
-            return;
-        }
-
-        var question = Open(request);
-        question.Request = request;
-        Route(question);
+        Route(Open(request));
     }
 
     public void Tick()
@@ -206,7 +178,7 @@ internal sealed class OwnerQuestions : ILinkUser
         var key = request.Key;
         var asksForPrefetch = key.PrefetchQuestion is null && request.Permits > 0;
         var prefetch = asksForPrefetch ? key.NextPrefetch(key.Rule.MaxPrefetch(_roster.Instances), Now) : 0;
-        var question = new PermitQuestion(key, request.ToAcquireRequest(prefetch), Now + _ownerTimeout);
+        var question = new PermitQuestion(request, request.ToAcquireRequest(prefetch), Now + _ownerTimeout);
         key.PrefetchQuestion = asksForPrefetch ? question : key.PrefetchQuestion;
         key.OpenQuestions++;
 
@@ -292,11 +264,10 @@ internal sealed class OwnerQuestions : ILinkUser
 
         var key = question.Key;
         question.IsOpen = false;
-        question.Request?.IsAsking = false;
+        question.Request.IsAsking = false;
         key.OpenQuestions--;
         key.PermitsAskedAgain -= question.RefusedAt is null ? 0 : question.Acquire.Permits;
         key.PrefetchQuestion = key.PrefetchQuestion == question ? null : key.PrefetchQuestion;
-        key.AttemptQuestion = key.AttemptQuestion == question ? null : key.AttemptQuestion;
         return true;
     }
 }

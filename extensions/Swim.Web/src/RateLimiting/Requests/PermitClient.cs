@@ -51,13 +51,9 @@ internal sealed class PermitClient
         {
             Admit(request);
         }
-        else if (request.CanWait)
-        {
-            arrivals.Add(request);
-        }
         else
         {
-            request.End(PermitResult.Undecided, PermitCount.PollTime);
+            arrivals.Add(request);
         }
     }
 
@@ -83,7 +79,7 @@ internal sealed class PermitClient
     /// <summary>Asks the key's count for zero permits, to learn how many are free. Prefetched permits and the last refusal are ignored.</summary>
     public PermitRequest Look(LocalKey key)
     {
-        var request = new PermitRequest(key, permits: 0, queue: default, canWait: true);
+        var request = new PermitRequest(key, permits: 0, queue: default);
 
         if (_roster.Counts(key.Key))
         {
@@ -137,7 +133,7 @@ internal sealed class PermitClient
         var behind = open.Select(question => question.Key)
             .Distinct()
             .SelectMany(key => key.Arrivals?.Waiting ?? []);
-        _lastRequests = [.. open.Select(question => question.Request).OfType<PermitRequest>(), .. behind];
+        _lastRequests = [.. open.Select(question => question.Request), .. behind];
     }
 
     /// <summary>Ends all waits, because no tick follows the stop. The local quota decides the host's last requests.</summary>

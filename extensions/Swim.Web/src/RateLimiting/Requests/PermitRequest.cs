@@ -14,7 +14,7 @@ internal enum PermitResult
     Granted,
     Refused,
 
-    /// <summary>The request did not wait for the owner, and only the owner could decide.</summary>
+    /// <summary>A look at the free permits has ended without an answer, because the owner is silent.</summary>
     Undecided,
 
     /// <summary>Its token was cancelled, its limiter was disposed, or its member has stopped.</summary>
@@ -24,8 +24,7 @@ internal enum PermitResult
 /// <summary>One call of the application for permits. Once it waits, it changes only under the extension's lock.</summary>
 /// <param name="permits">The number of permits.</param>
 /// <param name="queue">The queue that the request may wait in. For an attempt, the queue's limit is zero.</param>
-/// <param name="canWait">Whether it may wait for the owner's answer.</param>
-internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, bool canWait)
+internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue)
 {
     private TaskCompletionSource? _ended;
 
@@ -34,8 +33,6 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     public int Permits => permits;
 
     public QueueRule Queue => queue;
-
-    public bool CanWait => canWait;
 
     /// <summary>Whether the application must release its permits, if they are granted.</summary>
     public bool NeedsRelease { get; } = key.Rule.Kind == LimitKind.Concurrency && permits > 0;
@@ -54,7 +51,6 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
     /// </summary>
     public bool MayAwaitRelease =>
         NeedsRelease
-        && canWait
         && !FitsQueue
         && key.Queue?.IsEmpty != false
         && key.Held + key.PermitsAskedAgain + permits <= key.Rule.Limit;
@@ -113,16 +109,16 @@ internal sealed class PermitRequest(LocalKey key, int permits, QueueRule queue, 
 }
 
 /// <summary>One question to the owner of a key. It may be repeated at another instance until its deadline.</summary>
-internal sealed class PermitQuestion(LocalKey key, AcquireRequest acquire, long deadline)
+internal sealed class PermitQuestion(PermitRequest request, AcquireRequest acquire, long deadline)
 {
-    public LocalKey Key => key;
+    public LocalKey Key => request.Key;
 
     public AcquireRequest Acquire => acquire;
 
     public long Deadline => deadline;
 
-    /// <summary>The request that gets the answer; null if an attempt sent the question, and no request has taken the question over.</summary>
-    public PermitRequest? Request { get; set; }
+    /// <summary>The request that gets the answer.</summary>
+    public PermitRequest Request => request;
 
     public bool IsOpen { get; set; } = true;
 
