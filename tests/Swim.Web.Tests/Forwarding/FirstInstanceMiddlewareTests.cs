@@ -17,14 +17,13 @@ namespace Swim.Web.Tests.Forwarding;
 /// <summary>What the middleware of the instance that receives a request sees of it, and can do to it.</summary>
 public sealed class FirstInstanceMiddlewareTests
 {
-    private const int MiddlewareSkipped = 7;
     private const int StatusHidden = 8;
 
     [Theory]
     [InlineData(null, 1)]
     [InlineData(false, 0)]
     [Trait("Tier", "Slow")]
-    public async Task Middleware_that_misses_a_request_or_its_status_is_logged_once_with_the_setting(
+    public async Task Middleware_that_misses_the_owners_status_is_logged_once_with_the_setting(
         bool? setting,
         int entries
     )
@@ -34,16 +33,43 @@ public sealed class FirstInstanceMiddlewareTests
 
         for (var round = 0; round < 2; round++)
         {
-            Assert.Equal("200 b:", await shards.PostAsync(entry, "/echo/7").TextAsync());
             Assert.Equal("200 b:", await shards.PostAsync(entry, "/callback?key=right").TextAsync());
         }
 
         Assert.Equal(["saw 421", "saw 421"], entry.Handled);
-        Assert.Equal(entries, (await entry.LoggedAsync(MiddlewareSkipped)).Count(NamesSetting));
         Assert.Equal(entries, (await entry.LoggedAsync(StatusHidden)).Count(NamesSetting));
 
         static bool NamesSetting(string text) =>
             text.Contains("ForwardAfterMiddleware", StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/echo/7?")]
+    [InlineData("/plain?id=swim.TOKEN.7&")]
+    public async Task A_gateway_that_owns_no_keys_checks_each_request(string path)
+    {
+        await using var shards = WithGuardAtFirst(setting: null);
+        var (entry, owner) = await shards.StartPairAsync();
+        path = path.Replace("TOKEN", owner.Services.GetRequiredService<InstanceToken>().Text);
+
+        Assert.Equal("403 ", await shards.PostAsync(entry, $"{path}key=wrong").TextAsync());
+        Assert.Equal("200 b:", await shards.PostAsync(entry, $"{path}key=right").TextAsync());
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(false, false)]
+    public async Task An_owner_skips_its_middleware_and_so_does_a_gateway_with_the_setting_false(
+        bool? setting,
+        bool isOwner
+    )
+    {
+        await using var shards = WithGuardAtFirst(setting);
+        var (entry, _) = await shards.StartPairAsync();
+        await (isOwner ? shards.ShareAsync() : Task.CompletedTask);
+        var key = Enumerable.Range(0, 100).First(key => !entry.Ownership.IsMine($"{key}"));
+
+        Assert.Equal("200 b:", await shards.PostAsync(entry, $"/echo/{key}?key=wrong").TextAsync());
     }
 
     [Theory]
@@ -68,7 +94,6 @@ public sealed class FirstInstanceMiddlewareTests
             () => entry.Handled.SequenceEqual(["saw 200"]),
             () => "the middleware returns"
         );
-        Assert.Empty(await entry.LoggedAsync(MiddlewareSkipped));
     }
 
     [Fact]

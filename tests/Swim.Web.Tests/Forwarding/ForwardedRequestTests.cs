@@ -253,8 +253,10 @@ public sealed class ForwardedRequestTests
                 ),
         };
         var (entry, owner) = await shards.StartPairAsync();
+        await shards.ShareAsync();
+        var key = Enumerable.Range(0, 100).First(key => !entry.Ownership.IsMine($"{key}"));
 
-        Assert.Equal("b:", await shards.GetAsync(entry, "/echo/7"));
+        Assert.Equal("b:", await shards.GetAsync(entry, $"/echo/{key}"));
         Assert.Equal((0, 2), (entry.Handled.Count, owner.Handled.Count));
     }
 

@@ -8,12 +8,14 @@ using Microsoft.Extensions.Options;
 namespace Swim.Yarp;
 
 /// <summary>
-/// With <see cref="OwnerForwardingOptions.ForwardAfterMiddleware"/>, wraps each endpoint so that the request is first forwarded to its home, which is the
+/// With <see cref="OwnerForwardingOptions.ForwardAfterMiddleware"/> and at a gateway, wraps each endpoint so that the request is first forwarded to its home, which is the
 /// instance that has its client's state. A client could otherwise avoid this instance's middleware by naming another instance.
 /// </summary>
-internal sealed class HomePolicy(IServiceProvider services, IOptions<OwnerForwardingOptions> options)
-    : MatcherPolicy,
-        IEndpointSelectorPolicy
+internal sealed class HomePolicy(
+    IServiceProvider services,
+    GatewayRole role,
+    IOptions<OwnerForwardingOptions> options
+) : MatcherPolicy, IEndpointSelectorPolicy
 {
     private readonly ConditionalWeakTable<Endpoint, Endpoint> _replacements = [];
 
@@ -21,7 +23,7 @@ internal sealed class HomePolicy(IServiceProvider services, IOptions<OwnerForwar
     public override int Order => int.MaxValue - 1;
 
     public bool AppliesToEndpoints(IReadOnlyList<Endpoint> endpoints) =>
-        options.Value.ForwardAfterMiddleware == true;
+        options.Value.ForwardAfterMiddleware ?? role.IsPossible;
 
     public Task ApplyAsync(HttpContext httpContext, CandidateSet candidates)
     {

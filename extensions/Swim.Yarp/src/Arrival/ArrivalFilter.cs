@@ -21,6 +21,7 @@ namespace Swim.Yarp;
 internal sealed class ArrivalFilter(
     IServiceProvider services,
     TicketIssuer issuer,
+    GatewayRole role,
     ForwardingTelemetry telemetry,
     IOptions<OwnerForwardingOptions> options
 ) : IStartupFilter
@@ -102,9 +103,9 @@ internal sealed class ArrivalFilter(
             return;
         }
 
-        if (options.Value.ForwardAfterMiddleware is null)
+        if (options.Value.ForwardAfterMiddleware is null && diversion.HasPassedMiddleware)
         {
-            telemetry.LeftPipeline(context, diversion.HasPassedMiddleware);
+            telemetry.HidStatus(context);
         }
 
         var outside = new OutsidePipeline(diversion.Request, next, diversion.Endpoint);
@@ -124,7 +125,7 @@ internal sealed class ArrivalFilter(
 
     private Task ForwardHomeAsync(HttpContext context, RequestDelegate next, Destination home)
     {
-        if (options.Value.ForwardAfterMiddleware == true)
+        if (options.Value.ForwardAfterMiddleware ?? role.IsGateway)
         {
             return new Diversion(context, next) { Home = home }.RunAsync();
         }

@@ -57,6 +57,7 @@ internal static class ForwardingServices
         ));
         services.AddSingleton<OwnListeners>();
         services.AddSingleton<TicketIssuer>();
+        services.AddSingleton<GatewayRole>();
         services.AddSingleton(provider =>
             provider
                 .GetMemberContext(name)

@@ -27,8 +27,8 @@ public sealed class OwnerForwardingOptions
     /// middleware checks something that the owner's does not, or must see the owner's status.
     /// </summary>
     /// <remarks>
-    /// With false, only the owner's middleware has an effect. Null, the default, acts like false and says so once in the log, but an instance with a
-    /// certificate in <see cref="ConfigureHandler"/> then runs its checks too. With true, the
+    /// With false, only the owner's middleware has an effect. With null, the default, an instance runs its own checks too if it is none of the
+    /// owners, as a gateway, or has a certificate in <see cref="ConfigureHandler"/>. With true, the
     /// timeouts and local limiters of both instances apply, so two instances with a concurrency limiter can wait for each other.
     /// </remarks>
     public bool? ForwardAfterMiddleware { get; set; }

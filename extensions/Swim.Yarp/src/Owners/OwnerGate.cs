@@ -12,6 +12,7 @@ namespace Swim.Yarp;
 /// </summary>
 internal sealed class OwnerGate(
     IServiceProvider services,
+    GatewayRole role,
     RetryWaits waits,
     ForwardingTelemetry telemetry,
     IOptions<OwnerForwardingOptions> options
@@ -29,7 +30,7 @@ internal sealed class OwnerGate(
     /// <summary>
     /// Whether the request is for another owner and can leave the pipeline at routing, before the rest of the middleware has seen it.
     /// <para>
-    /// By default, the answer is false at an instance with its own certificate, because only its middleware can ask the client for a certificate after the
+    /// By default, the answer is false at a gateway, and at an instance with its own certificate, because only its middleware can ask the client for a certificate after the
     /// handshake. The answer is also false if the owner could not authorize the request by the client's connection.
     /// </para>
     /// </summary>
@@ -40,7 +41,7 @@ internal sealed class OwnerGate(
         && _ownership.Current is var map
         && map.OwnerOf(key) is { } owner
         && !map.IsMine(key)
-        && !(options.Value.ForwardAfterMiddleware ?? Client.HasCertificate)
+        && !(options.Value.ForwardAfterMiddleware ?? (role.IsGateway || Client.HasCertificate))
         && await Forwarder.CanJudgeAsync(owner, diversion.Request).ConfigureAwait(false);
 
     /// <summary>Runs in place of the endpoint, after all middleware.</summary>

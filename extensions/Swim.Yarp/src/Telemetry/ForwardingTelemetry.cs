@@ -106,18 +106,12 @@ internal sealed partial class ForwardingTelemetry
         LogFailed(EndpointOf(context), owner, reason);
     }
 
-    /// <summary>Logs once what this instance's middleware misses of a request that is forwarded outside the pipeline.</summary>
-    public void LeftPipeline(HttpContext context, bool hasPassedMiddleware)
+    /// <summary>Logs once that this instance's middleware has not seen the owner's status.</summary>
+    public void HidStatus(HttpContext context)
     {
-        var endpoint = EndpointOf(context);
-
-        if (!hasPassedMiddleware && _once.Allows(nameof(LogMiddlewareSkipped)))
+        if (_once.Allows(nameof(LogStatusHidden)))
         {
-            LogMiddlewareSkipped(endpoint);
-        }
-
-        if (hasPassedMiddleware && _once.Allows(nameof(LogStatusHidden)))
-        {
+            var endpoint = EndpointOf(context);
             LogStatusHidden(endpoint);
         }
     }
@@ -166,13 +160,6 @@ internal sealed partial class ForwardingTelemetry
         "A request for {Endpoint} has failed at its owner {Owner}, and is not repeated: {Reason}"
     )]
     private partial void LogFailed(Endpoint endpoint, string owner, string reason);
-
-    [LoggerMessage(
-        7,
-        LogLevel.Warning,
-        "A request for {Endpoint} was forwarded before this instance's middleware saw it, so only the owner's checks, limits and request log apply. If the middleware here checks anything that the owner's does not, set ForwardAfterMiddleware to true in AddOwnerForwarding. Otherwise set it to false, which silences this entry"
-    )]
-    private partial void LogMiddlewareSkipped(Endpoint endpoint);
 
     [LoggerMessage(
         8,
