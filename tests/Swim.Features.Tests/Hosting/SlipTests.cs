@@ -19,6 +19,10 @@ public sealed class SlipTests : IDisposable
     [Theory]
     [InlineData("Swim:KeysFile=FILE|Swim:MembersFile=FILE", "MembersFile and KeysFile name one file")]
     [InlineData("Swim:SeedsFile=FILE|Swim:MembersFile=FILE", "MembersFile and SeedsFile name one file")]
+    [InlineData("Swim_Seeds=a", "No member reads Swim_Seeds. Did you mean Swim__Seeds")]
+    [InlineData("SWIM_KEYS_FILE=FILE", "No member reads SWIM_KEYS_FILE")]
+    [InlineData("Swim.Keys.0=" + Key, "No member reads Swim.Keys.0")]
+    [InlineData("SWIM_KEYS=other|Swim:Keys=" + Key, "No member reads SWIM_KEYS")]
     [InlineData("Swim:Bind=eth0", "set Bind to :7946 and Advertise to eth0")]
     public async Task What_would_cost_keys_or_a_file_stops_the_start(string settings, string message)
     {
@@ -30,21 +34,17 @@ public sealed class SlipTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Swim_Seeds=a", "No member reads Swim_Seeds. Did you mean Swim__Seeds")]
-    [InlineData("SWIM_KEYS_FILE=FILE", "No member reads SWIM_KEYS_FILE")]
-    [InlineData("Swim.Keys.0=" + Key, "No member reads Swim.Keys.0")]
-    [InlineData("Swim:Tags=note=two words,role=web", null)]
-    [InlineData("SWIM_SEEDS=a|Swim:IgnoredSettings=SWIM_SEEDS|SWIM_API_KEYS=b|Vault:Keys=c", null)]
-    [InlineData("Swim:Keys=" + Key + " # as keygen prints it", null)]
-    [InlineData("Swim:KeysFile=FILE\r", null)]
-    public async Task What_may_be_meant_starts_with_a_warning_at_most(string settings, string? warning)
+    [InlineData("SWIM_KEYS=" + Key + "|Swim:Keys:0=" + Key)]
+    [InlineData("Swim:Tags=note=two words,role=web")]
+    [InlineData("SWIM_SEEDS=a|Swim:IgnoredSettings=SWIM_SEEDS|SWIM_API_KEYS=b|Vault:Keys=c")]
+    [InlineData("Swim:Keys=" + Key + " # as keygen prints it")]
+    [InlineData("Swim:KeysFile=FILE\r")]
+    public async Task What_may_be_meant_starts_without_a_warning(string settings)
     {
         using var host = Create(settings);
         await host.StartAsync(Deadline.Token);
         await host.Services.GetMemberContext("").FlushLogAsync().Within("the log is written");
-        var warnings = _log.Entries().FindAll(entry => entry.Level == LogLevel.Warning);
-        Assert.Equal(warning is null ? 0 : 1, warnings.Count);
-        Assert.All(warnings, entry => Assert.Contains(warning!, entry.Message));
+        Assert.DoesNotContain(_log.Entries(), entry => entry.Level == LogLevel.Warning);
     }
 
     [Fact]

@@ -85,6 +85,9 @@ public class TestHost : IHost, IAsyncDisposable
         options.Bind = "127.0.0.1:0";
         options.AcknowledgedChecks.Add("no-key");
         options.AcknowledgedChecks.Add("no-seeds");
+
+        // This variable sets the number of random runs.
+        options.IgnoredSettings.Add("SWIM_SEEDS");
     }
 
     /// <summary>A configuration of these values.</summary>

@@ -36,17 +36,15 @@ internal sealed record SettingsSource(string Member, string Path, bool IsChosen)
     }
 
     /// <summary>
-    /// Finds the values that spell <c>Swim</c> and a setting, and that no member reads. Those below the section <c>Swim</c> are mistakes. Those with
-    /// another separator, such as <c>Swim_Keys</c>, may be variables of a script or of the program.
+    /// Returns a problem for each value that spells <c>Swim</c> and a setting, and that no member reads, such as <c>SWIM_KEYS</c>. A copy of the
+    /// setting's own value is no problem, because a script may pass such a variable on under the right name.
     /// </summary>
-    public IEnumerable<(string Text, bool IsMistake)> FindStrays(
-        IServiceProvider services,
-        SwimOptions options
-    )
+    public IEnumerable<string> FindStrays(IServiceProvider services, SwimOptions options)
     {
+        var configuration = services.GetService<IConfiguration>();
         var read = services.GetServices<SettingsSource>().Where(source => source.IsRead(services)).ToList();
 
-        return from entry in services.GetService<IConfiguration>()?.AsEnumerable() ?? []
+        return from entry in configuration?.AsEnumerable() ?? []
             let parts = entry.Key.TrimEnd([.. "0123456789:._"]).Split([':', '.', '_', '-'], 2)
             where parts is [var first, _] && Spelling.AreSame(first, SwimOptions.SectionName)
             let names = parts[1].Split(':')
@@ -54,10 +52,11 @@ internal sealed record SettingsSource(string Member, string Path, bool IsChosen)
             where name is not null && !string.IsNullOrEmpty(entry.Value)
             where !read.Exists(source => IsBelow(entry.Key, source.Path))
             where !options.Ignores(entry.Key) && !options.Ignores(names[0])
-            select (
-                $"No member reads {entry.Key}. Did you mean {VariableOf(name)}? If your own code reads it, list it in IgnoredSettings.",
-                IsBelow(entry.Key, SwimOptions.SectionName)
-            );
+            where IsBelow(entry.Key, SwimOptions.SectionName) || !HasValue(name, entry.Value)
+            select $"No member reads {entry.Key}. Did you mean {VariableOf(name)}? If your own code reads it, list it in IgnoredSettings.";
+
+        bool HasValue(string setting, string? value) =>
+            configuration!.GetSection($"{Path}:{setting}").AsEnumerable().Any(own => own.Value == value);
     }
 
     private static bool IsBelow(string path, string section) =>

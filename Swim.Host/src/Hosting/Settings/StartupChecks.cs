@@ -27,10 +27,9 @@ internal static class StartupChecks
             && !settings.HasKeys
             && !node.Acknowledges(ProductionCheck.NoKey);
 
-        foreach (var (text, isMistake) in source.FindStrays(services, settings.Options))
+        foreach (var stray in source.FindStrays(services, settings.Options))
         {
-            Action<string> report = isMistake ? problems.Add : board.AddDoubtfulSetting;
-            report(text);
+            problems.Add(stray);
         }
 
         // Seeds let a member choose among the addresses of its machine, so missing seeds are one problem and not two.
