@@ -141,6 +141,7 @@ public sealed class DeploymentTests
     /// <summary>The shop's hub is never quiet for that long, so <c>.ci/docker</c> cannot show this.</summary>
     [Theory]
     [InlineData("deploy/nginx.conf")]
+    [InlineData("deploy/nginx-machines.conf")]
     [InlineData("samples/Blazor/README.md")]
     public void The_proxy_waits_longer_than_a_quiet_long_poll(string file)
     {

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Net;
 using Swim.Web.DataProtection;
+using Swim.Web.Tests.Forwarding.Support;
 
 namespace Swim.Web.Tests.DataProtection;
 
@@ -20,6 +21,24 @@ public sealed class LoginGateTests
         Assert.Equal(HttpStatusCode.ServiceUnavailable, error.StatusCode);
         Assert.Equal("anonymous", await refused.UserOfAsync("theme=dark"));
         Assert.Equal("bob", await refused.UserOfAsync(await refused.LogInAsync("bob")));
+    }
+
+    [Fact]
+    [Trait("Tier", "Long")]
+    public async Task Behind_the_shipped_proxy_a_wrong_key_and_a_stopped_instance_log_nobody_out()
+    {
+        MachinesProxy.SkipIfMissing();
+        await using var admitted = await LoginSite.StartAsync();
+        await using var refused = await StartWithWrongKeyAsync(admitted);
+        using var stopped = new ClosedPort();
+        using var proxy = await MachinesProxy.StartAsync(refused.Url, stopped.Url, admitted.Url);
+        using var browser = new HttpClient(new SocketsHttpHandler { UseCookies = false, UseProxy = false });
+        browser.DefaultRequestHeaders.Add("Cookie", await admitted.LogInAsync("ann"));
+
+        for (var page = 0; page < 20; page++)
+        {
+            Assert.Equal("ann", await browser.GetStringAsync($"{proxy.Url}/me", Deadline.Token));
+        }
     }
 
     [Fact]
