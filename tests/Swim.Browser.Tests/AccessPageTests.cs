@@ -121,7 +121,7 @@ public sealed class AccessPageTests(Chromium browser) : IClassFixture<Chromium>,
     {
         await using var agent = AgentProcess.Start("--bind", "127.0.0.1:0", "--dashboard", "0");
         var printed = await agent.UntilAsync("it serves its dashboard", entry => entry.Name == "dashboard");
-        var (url, link) = (printed.Line.Text("url")!, printed.Line.Text("link")!);
+        var (url, link) = (printed.Line.Text("url")!, printed.ReadLink());
 
         var page = await browser.OpenAsync(link);
         await page.IsLiveAsync();

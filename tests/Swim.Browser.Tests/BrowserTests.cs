@@ -195,7 +195,7 @@ public sealed class BrowserTests(Chromium browser) : IClassFixture<Chromium>, IA
         var listening = await process.UntilAsync("it serves its dashboard", entry =>
             entry.Name == "dashboard"
         );
-        return new RunningAgent(process, listening.EndPoint, listening.Line.Text("link")!);
+        return new RunningAgent(process, listening.EndPoint, listening.ReadLink());
     }
 
     private static int FreePort()

@@ -132,8 +132,13 @@ let private tokens: Test list =
                 "refuses: this needs the control token"
                 "a user with another home"
 
-            Tool.succeed $"leave --agent {agent.Link}" |> ignore
+            let token = agent.Token
+            Tool.succeed $"leave --agent {agent.Url}#token={token}" |> ignore
             Expect.equal (agent.Run.Exit()) 0 "the link has the token"
+
+            for line in agent.Run.Lines @ agent.Run.Errors do
+                Expect.isFalse (line.Contains token) "the output of the agent has no token"
+
             Expect.isEmpty (folder.GetFiles()) "no token is left"
 
         long Tool.testInFolder "an agent that cannot store its token runs, and says how to reach it"
@@ -141,10 +146,39 @@ let private tokens: Test list =
             needsLinux "the place of the token"
             File.WriteAllText(folder.File "no-folder", "")
             use agent = new Agent("", shell = inHome (folder.File "no-folder"))
-            (Tool.succeed $"members --agent {agent.Link}").Shows agent.EndPoint
 
             eventually "it says so" (fun () ->
                 agent.Run.Errors |> List.exists _.Contains("set SWIM_CONTROL_TOKEN"))
+
+        long testCase "in a terminal, the agent prints the link with its token"
+        <| fun () ->
+            needsLinux "the program script"
+
+            use run =
+                new Run(
+                    "agent --bind 127.0.0.1:0 --dashboard 0",
+                    shell = "exec script -qfc \"stty cols 200; exec $*\" /dev/null"
+                )
+
+            let line = run.Until("its link", _.Contains("#token="))
+            let link = Text.RegularExpressions.Regex.Match(line, @"http://\S+#token=[0-9a-f]+").Value
+            Tool.succeed $"leave --agent {link}" |> ignore
+            Expect.equal (run.Exit()) 0 "the link controls the agent"
+
+        testCase "an error repeats neither the password nor the token of a URL"
+        <| fun () ->
+            use closed = closedPort ()
+
+            for typed in
+                [
+                    $"--agent http://ann:s3cret@{closed.LocalEndPoint}"
+                    "--agent ann:s3/cret@host:99999"
+                    "--agent ftp://host#token=s3cret"
+                    "https://ann:s3cret@host"
+                ] do
+                let error = (Tool.run $"members {typed}").Error
+                Expect.stringStarts error "swim: " typed
+                Expect.isFalse (error.Contains "s3" || error.Contains "cret") error
 
         testCase "a stored token goes only to its own address on loopback, and follows no redirect"
         <| fun () ->

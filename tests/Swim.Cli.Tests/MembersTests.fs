@@ -137,7 +137,11 @@ let tests =
             <| fun () ->
                 let token = "correct-horse-battery"
                 use agent = new Agent("--dashboard 0.0.0.0:0", token)
-                Expect.equal agent.Link agent.Url "the token of the environment is not printed"
+
+                Expect.isFalse
+                    (agent.Run.Lines |> List.exists _.Contains("token"))
+                    "the token of the environment is not printed"
+
                 let url = agent.Url.Replace("0.0.0.0", "127.0.0.1")
                 let printed = Tool.run $"leave --agent {url}"
                 Expect.equal printed.Code 1 "refused"

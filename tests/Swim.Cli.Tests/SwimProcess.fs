@@ -152,16 +152,15 @@ type Agent(words: string, ?token: string, ?shell: string) =
 
     let word index (line: string) = line.Split(' ')[index]
     let identity = run.Until("that it listens", (fun line -> word 1 line = "listening")) |> word 2
-    let link = run.Until("its dashboard", (fun line -> word 1 line = "dashboard")) |> word 2
+    let dashboard = run.Until("its dashboard", (fun line -> word 1 line = "dashboard"))
 
     member _.Run = run
     member _.Identity = identity
     member _.EndPoint = identity.Split('#')[0]
-    member _.Link = link
-    member _.Url = link.Split('#')[0]
+    member _.Url = word 2 dashboard
 
-    /// The token that the agent has made.
-    member _.Token = link.Split("#token=")[1]
+    /// The token that the agent has made, from the file that it has named.
+    member _.Token = File.ReadAllText(dashboard.Split(" token in ")[1])
 
     /// A client of the dashboard that has the token.
     member agent.Connect() : HttpClient =

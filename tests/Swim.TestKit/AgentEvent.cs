@@ -36,4 +36,8 @@ public sealed record AgentEvent(JsonElement Line)
         Line.TryGetProperty(field, out var value) ? value.GetString() : null;
 
     private string Text(string field) => Line.GetProperty(field).GetString()!;
+
+    /// <summary>For the line about a dashboard, the link with the token from the file that the line names.</summary>
+    public string ReadLink() =>
+        $"{Line.GetProperty("url")}#token={File.ReadAllText($"{Line.GetProperty("token_file")}")}";
 }

@@ -218,7 +218,7 @@ module AgentCommand =
 
             let attempt () =
                 serve options node loggers (fun dashboard ->
-                    lines.WriteLine(output.Dashboard(dashboard.Url, dashboard.Link, node.Snapshot)))
+                    lines.WriteLine(output.Dashboard(dashboard.Place, node.Snapshot)))
 
             // Scripts read the URL from the second line, so events wait for the first attempt.
             let serving = retry (attempt ()) attempt stop.Token

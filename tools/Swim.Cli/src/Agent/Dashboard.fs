@@ -81,12 +81,19 @@ type Dashboard private (listener: Socket, givenToken: string option, node: SwimN
     /// Once the port is free, the file of its token may belong to another agent, so this runs before the listener closes, and only once.
     let deleteToken: Lazy<unit> = lazy (StoredToken.delete endPoint)
 
-    let storeToken () : unit =
-        match StoredToken.save endPoint token with
-        | Ok() -> ()
-        | Error reason ->
-            Prose.printError
-                $"swim: the dashboard's token cannot be stored ({reason}), so commands will not find it; give them the printed link in SWIM_AGENT, or set SWIM_CONTROL_TOKEN for the agent and the commands"
+    let tokenFile: string option =
+        if givenToken.IsSome then
+            // An agent that was killed has left its file behind.
+            StoredToken.delete endPoint
+            None
+        else
+            match StoredToken.save endPoint token with
+            | Ok file -> Some file
+            | Error reason ->
+                Prose.printError
+                    $"swim: the dashboard's token cannot be stored ({reason}), so commands will not find it; set SWIM_CONTROL_TOKEN for the agent and the commands"
+
+                None
 
     let start () : unit =
         try
@@ -102,22 +109,23 @@ type Dashboard private (listener: Socket, givenToken: string option, node: SwimN
                 $"swim: the dashboard failed, and the member runs without it: {Fail.reason error}"
 
     do
-        // An agent that was killed has left its file behind.
-        if givenToken.IsSome then StoredToken.delete endPoint else storeToken ()
-
         monitor.FollowAsync stop.Token |> ignore
         monitor.CountAsync stop.Token |> ignore
         Thread(start, IsBackground = true, Name = "Swim dashboard").Start()
 
-    /// The URL that it is served at.
-    member _.Url: string = "http://" + string endPoint + "/"
+    /// How to reach it. The token goes only to a terminal, because others may read a log. A token from the environment outlasts the agent, so it is never printed.
+    member _.Place: DashboardPlace =
+        let url = "http://" + string endPoint + "/"
 
-    /// What opens it in a browser. A token from the environment outlasts the agent, so it stays out of the agent's output.
-    member dashboard.Link: string =
-        if givenToken.IsSome then
-            dashboard.Url
-        else
-            dashboard.Url + AgentAddress.TokenPrefix + token
+        {
+            Url = url
+            Link =
+                if givenToken.IsSome || Console.IsOutputRedirected then
+                    url
+                else
+                    url + AgentAddress.TokenPrefix + token
+            TokenFile = tokenFile
+        }
 
     /// Serves it until disposed, or says why it cannot listen there.
     static member Start

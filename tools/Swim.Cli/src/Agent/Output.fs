@@ -10,12 +10,22 @@ open Swim.AspNetCore
 open Swim.Cli
 open Swim.Host
 
+/// Where an agent's dashboard is served.
+type DashboardPlace =
+    {
+        Url: string
+        /// What opens it in a browser. It has the token only where that may be printed.
+        Link: string
+        /// The file with the token that the agent has made; None if its user has chosen the token, or it cannot be stored.
+        TokenFile: string option
+    }
+
 /// What the agent prints on stdout, each as one line.
 type IOutput =
     /// The member listens.
     abstract Listening: endPoint: IPEndPoint * snapshot: SwimSnapshot<NodeIdentity> -> string
-    /// The dashboard is served at that URL, and a browser opens it by that link.
-    abstract Dashboard: url: string * link: string * snapshot: SwimSnapshot<NodeIdentity> -> string
+    /// The dashboard is served.
+    abstract Dashboard: place: DashboardPlace * snapshot: SwimSnapshot<NodeIdentity> -> string
     /// The node raised an event.
     abstract Event: event: NodeEvent -> string
 
@@ -57,7 +67,12 @@ module Output =
         { new IOutput with
             member _.Listening(endPoint, snapshot) = $"{now ()} listening {snapshot.Identity} on {endPoint}"
 
-            member _.Dashboard(_, link, _) = $"{now ()} dashboard {link}"
+            member _.Dashboard(place, _) =
+                match place.TokenFile with
+                | Some file when place.Link = place.Url ->
+                    $"{now ()} dashboard {place.Url} token in {Printable.text file}"
+                | _ -> $"{now ()} dashboard {place.Link}"
+
 
             member _.Event event =
                 match event.Previous with
@@ -96,7 +111,7 @@ module Output =
 
         { new IOutput with
             member _.Listening(endPoint, known) = fit (text.Listening(endPoint, known))
-            member _.Dashboard(url, link, known) = fit (text.Dashboard(url, link, known))
+            member _.Dashboard(place, known) = fit (text.Dashboard(place, known))
             member _.Event event = fit (text.Event event)
             member _.Lost(lines, known) = fit (text.Lost(lines, known))
             member _.Published(published, known) = fit (text.Published(published, known))
@@ -134,10 +149,11 @@ module Output =
             member _.Listening(endPoint, snapshot) =
                 ofSelf "listening" snapshot (fun writer -> writer.WriteString("bound", string endPoint))
 
-            member _.Dashboard(url, link, snapshot) =
+            member _.Dashboard(place, snapshot) =
                 ofSelf "dashboard" snapshot (fun writer ->
-                    writer.WriteString("url", url)
-                    writer.WriteString("link", link))
+                    writer.WriteString("url", place.Url)
+                    writer.WriteString("link", place.Link)
+                    writer.WriteString("token_file", Option.toObj place.TokenFile))
 
             member _.Event event =
                 objectOf

@@ -41,5 +41,7 @@ module AgentAddress =
         match Uri.TryCreate(whole, UriKind.Absolute) with
         | true, NonNull url when (url.Scheme = "http" || url.Scheme = "https") && url.Host <> "" ->
             // Requests go below the page, whether or not the final slash was typed.
-            Uri(url.GetLeftPart(UriPartial.Path).TrimEnd '/' + "/")
+            // A user name and a password are dropped, because no request sends them, and messages show this URL.
+            let parts = UriComponents.SchemeAndServer ||| UriComponents.Path
+            Uri(url.GetComponents(parts, UriFormat.UriEscaped).TrimEnd '/' + "/")
         | _ -> Fail.usage $"'{text}' is not the URL of a dashboard; type --agent http://127.0.0.1:8080/"

@@ -94,7 +94,7 @@ type AgentArgument =
                 + "--record-max-bytes the file grows without a bound"
             | Dashboard _ ->
                 "the address to serve the dashboard on, a page to open in a browser; if not given 127.0.0.1:8946, or "
-                + "a free port if that is taken. It needs the token in the printed link, or that in SWIM_CONTROL_TOKEN. "
+                + "a free port if that is taken. It needs the token in the printed link or file, or that in SWIM_CONTROL_TOKEN. "
                 + "Beyond loopback it is read-only unless that variable is set"
             | NoDashboard -> "serve no dashboard"
             | RecordMaxBytes _ ->

@@ -49,9 +49,14 @@ module Fail =
     /// The reason with long quotations cut: a shell may have put a whole file into the command line.
     let private shorten (reason: string) = Regex.Replace(reason, "'([^']{100})[^']{200,}'", "'$1...'")
 
+    /// The reason without the password or the token of a URL that it quotes, because the error may go to a log.
+    let private withoutSecrets (reason: string) : string =
+        let withoutPassword = Regex.Replace(reason, @"(?<=://|['\s])[^\s':/@]+:(?!//)\S*@", "...@")
+        Regex.Replace(withoutPassword, @"(?<=#token=)\w+", "...")
+
     /// Writes to stderr why the command ended, and returns its exit code.
     let report (error: exn) : int =
-        let line = $"swim: {Printable.text (shorten (reason error))}"
+        let line = $"swim: {Printable.text (shorten (withoutSecrets (reason error)))}"
 
         // The exit code counts even if stderr is full or not read: WaitAny does not throw what the task threw.
         let writing =

@@ -48,14 +48,16 @@ module StoredToken =
         | :? IOException
         | :? UnauthorizedAccessException as error -> Error(error.Message.TrimEnd '.')
 
-    /// Stores the token of a dashboard, or says why that failed. The caller must listen at the endpoint, which makes it the only writer.
-    let save (listener: IPEndPoint) (token: string) : Result<unit, string> =
+    /// Stores the token of a dashboard and returns its file, or says why that failed. The caller must listen at the endpoint, which makes it the only writer.
+    let save (listener: IPEndPoint) (token: string) : Result<string, string> =
         attempt (fun () ->
             PrivateFile.createFolder (folder ())
 
             for path in pathsOf listener do
                 File.Delete path
-                PrivateFile.create path token)
+                PrivateFile.create path token
+
+            List.head (pathsOf listener))
 
     /// Deletes the token of a dashboard. The caller must still listen at the endpoint, or the file may belong to the next agent.
     let delete (listener: IPEndPoint) : unit =
