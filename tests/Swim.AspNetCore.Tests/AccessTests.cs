@@ -83,20 +83,76 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task Wrong_tokens_lock_an_address_out_of_the_controls_but_not_out_of_reading()
+    public async Task Wrong_tokens_from_the_same_address_do_not_lock_the_operator_out()
     {
         await using var site = new GuardedSite();
         site.App.MapSwim("/swim", WithToken);
         await site.ServeAsync();
 
-        for (var attempt = 0; attempt < 11; attempt++)
+        for (var attempt = 0; attempt < 20; attempt++)
         {
-            Assert.Equal(403, await site.StatusAsync(Members, Bearer + attempt));
-            Assert.Equal(attempt < 10 ? 403 : 429, await site.StatusAsync(Publish, Bearer + attempt));
+            Assert.Equal(403, await site.StatusAsync(Publish, Bearer + attempt));
         }
 
-        Assert.Equal(429, await site.StatusAsync(Publish, Bearer));
-        Assert.Equal(200, await site.StatusAsync(Members, Bearer));
+        Assert.Equal(200, await site.StatusAsync(Publish, Bearer));
+    }
+
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, "192.0.2.1:7946")]
+    public async Task A_server_in_Development_shows_nothing_to_a_local_proxy(bool hasToken, string? address)
+    {
+        await using var site = new GuardedSite("Development");
+        site.Builder.Services.AddSwim(options => options.Advertise = address);
+        site.App.MapSwim("/swim", hasToken ? WithToken : Controlled);
+        await site.ServeAsync();
+
+        Assert.Equal(403, await site.StatusAsync(Members));
+        Assert.Equal(hasToken ? 200 : 403, await site.StatusAsync(Members, Bearer));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Authorization_without_a_policy_prevents_startup(bool isOfGroup)
+    {
+        await using var site = new GuardedSite();
+        var group = site.App.MapGroup("/app");
+        var dashboard = group.MapSwim();
+        (isOfGroup ? group : dashboard).RequireAuthorization();
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(site.ServeAsync);
+
+        Assert.Contains("RequireAuthorization(POLICY)", error.Message);
+    }
+
+    [Fact]
+    public async Task A_login_without_a_policy_is_no_reader_of_a_dashboard_with_a_token()
+    {
+        await using var site = new GuardedSite();
+        site.App.MapGroup("").RequireAuthorization().MapSwim("/swim", WithToken);
+        await site.ServeAsync();
+        var customer = await site.LogInAsync("customer");
+
+        Assert.Equal(403, await site.StatusAsync(Members, customer));
+        Assert.Equal(200, await site.StatusAsync(Members, customer, Bearer));
+    }
+
+    [Fact]
+    public async Task A_role_a_policy_for_every_login_and_the_acknowledged_check_open_it_in_a_group_for_logins()
+    {
+        await using var site = new GuardedSite();
+        var group = site.App.MapGroup("").RequireAuthorization();
+        group.MapSwim().RequireAuthorization(new AuthorizeAttribute { Roles = "operator" });
+        group.MapSwim("/all").RequireAuthorization(policy => policy.RequireAuthenticatedUser());
+        await site.ServeAsync();
+        await using var open = new GuardedSite("Production", "open-dashboard");
+        open.App.MapSwim().RequireAuthorization();
+        await open.ServeAsync();
+
+        Assert.Equal(200, await site.StatusAsync(Members, await site.LogInAsync("operator")));
+        Assert.Equal(200, await site.StatusAsync("GET /all/members", await site.LogInAsync("customer")));
+        Assert.Equal(200, await open.StatusAsync(Members, await open.LogInAsync("customer")));
     }
 
     [Fact]
@@ -169,7 +225,6 @@ public sealed class AccessTests
     [Theory]
     [InlineData("Production", true)]
     [InlineData("Production", false, "open-dashboard")]
-    [InlineData("Development", false)]
     public async Task A_reader_without_the_token_has_no_control(
         string environment,
         bool hasPolicy,

@@ -145,23 +145,4 @@ public sealed class AnswerTests
             "RefreshPeriod",
             new SwimDashboardOptions { RefreshPeriod = TimeSpan.FromSeconds(61) }.Validate
         );
-
-    [Fact]
-    public void An_address_that_guesses_tokens_is_refused_in_the_second_minute_too()
-    {
-        var clock = new FakeTimeProvider();
-        var tokens = new WrongTokens(clock);
-
-        for (var minute = 0; minute < 2; minute++)
-        {
-            for (var guess = 0; guess < 10; guess++)
-            {
-                Assert.False(tokens.IsOver(IPAddress.Loopback));
-                tokens.Add(IPAddress.Loopback);
-            }
-
-            Assert.True(tokens.IsOver(IPAddress.Loopback));
-            clock.Advance(TimeSpan.FromMinutes(1));
-        }
-    }
 }

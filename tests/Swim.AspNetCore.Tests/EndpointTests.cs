@@ -101,7 +101,7 @@ public sealed class EndpointTests : TwoMembers
         foreach (var given in new[] { "", "Bearer correct horse batter", $"Basic {Token}", Token })
         {
             (await server.LeaveAsync(Control, ("Authorization", given))).AssertError(
-                HttpStatusCode.Unauthorized,
+                HttpStatusCode.Forbidden,
                 "SWIM_CONTROL_TOKEN"
             );
         }
@@ -109,44 +109,6 @@ public sealed class EndpointTests : TwoMembers
         Assert.Equal(ConnectionState.Active, Nodes[0].ConnectionState);
         var left = await server.LeaveAsync(Control, ("Authorization", $"Bearer {Token}"));
         Assert.Equal(HttpStatusCode.OK, left.StatusCode);
-    }
-
-    [Fact]
-    public async Task Who_guesses_tokens_is_soon_not_listened_to_for_a_minute()
-    {
-        await using var server = await DashboardServer.StartAsync(
-            Nodes[0],
-            new() { AllowControl = true, ControlToken = Token }
-        );
-
-        for (var attempt = 1; attempt <= 11; attempt++)
-        {
-            var refused = await server.LeaveAsync(Control, ("Authorization", $"Bearer {attempt}"));
-            Assert.Equal(attempt <= 10 ? 401 : 429, (int)refused.StatusCode);
-        }
-
-        (await server.LeaveAsync(Control, ("Authorization", $"Bearer {Token}"))).AssertError(
-            HttpStatusCode.TooManyRequests,
-            "in a minute"
-        );
-    }
-
-    [Fact]
-    public void Wrong_tokens_are_counted_for_each_address_and_minute()
-    {
-        var clock = new FakeTimeProvider();
-        var wrong = new WrongTokens(clock);
-
-        for (var attempt = 0; attempt < 10; attempt++)
-        {
-            Assert.False(wrong.IsOver(IPAddress.Loopback));
-            wrong.Add(IPAddress.Loopback);
-        }
-
-        Assert.True(wrong.IsOver(IPAddress.Loopback));
-        Assert.False(wrong.IsOver(IPAddress.IPv6Loopback));
-        clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.False(wrong.IsOver(IPAddress.Loopback));
     }
 
     [Fact]

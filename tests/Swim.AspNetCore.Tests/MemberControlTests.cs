@@ -21,11 +21,12 @@ public sealed class MemberControlTests : TwoMembers
         );
 
         (await readOnly.PostAsync(route)).AssertError(HttpStatusCode.Forbidden, "read-only");
-        (await guarded.SendAsync(HttpMethod.Post, route)).AssertError(
+        var bearer = ("Authorization", "Bearer 0123456789abcdef");
+        (await guarded.SendAsync(HttpMethod.Post, route, null, bearer)).AssertError(
             HttpStatusCode.Forbidden,
             "X-Swim-Control"
         );
-        (await guarded.PostAsync(route)).AssertError(HttpStatusCode.Unauthorized, "control token");
+        (await guarded.PostAsync(route)).AssertError(HttpStatusCode.Forbidden, "control token");
     }
 
     [Theory]

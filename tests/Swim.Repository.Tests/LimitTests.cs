@@ -17,7 +17,6 @@ public sealed class LimitTests
     [InlineData("recent writes", "RecentWrites", "MaxWrites")]
     [InlineData("invalidations that other instances", "RemovalSender", "MaxUnacceptedBytes")]
     [InlineData("updates that a browser", "DashboardMonitor", "LogCapacity")]
-    [InlineData("addresses that have sent a wrong token", "WrongTokens", "MaxAddresses")]
     [InlineData("names of missing services", "MissedServices", "MaxLogged")]
     [InlineData("baggage", "TraceHeaders", "MaxBaggageSize")]
     [InlineData("connections that have not proved", "ConnectionTable", "MaxHandshakes")]

@@ -23,23 +23,18 @@ internal sealed record Refusal(int Status, string Error, bool AsksForToken = fal
 /// <summary>Decides at each request whether it may use the dashboard, by the rules in <c>spec/security.md</c>.</summary>
 /// <param name="isDevelopment">Whether the application's environment is Development.</param>
 /// <param name="monitor">Follows the member, whose settings may acknowledge an open dashboard.</param>
-internal sealed class Access(
-    SwimDashboardOptions options,
-    bool isDevelopment,
-    Lazy<DashboardMonitor> monitor,
-    TimeProvider clock
-)
+internal sealed class Access(SwimDashboardOptions options, bool isDevelopment, Lazy<DashboardMonitor> monitor)
 {
     // The authorization middleware leaves this item for routing once it has seen the request's endpoint.
     private const string AuthorizationHasRun = "__AuthorizationMiddlewareWithEndpointInvoked";
 
     private const string NeedsToken =
         "this needs the control token of the dashboard; send the header Authorization: Bearer TOKEN, or set SWIM_CONTROL_TOKEN "
-        + "for the swim command. The token of a swim agent is in the link that the agent printed";
+        + "for the swim command. The token of a swim agent is in the link or the file that the agent named";
 
     private const string WrongToken =
         "this needs the control token of the dashboard; the token that was sent is wrong. For the swim command, set SWIM_CONTROL_TOKEN. "
-        + "The token of a swim agent is in the link that the agent printed";
+        + "The token of a swim agent is in the link or the file that the agent named";
 
     private static readonly Refusal ForeignHost = new(
         StatusCodes.Status403Forbidden,
@@ -57,13 +52,6 @@ internal sealed class Access(
             + "and no Origin of another site; a proxy without TLS must pass on the header Host"
     );
 
-    private static readonly Refusal LockedOut = new(
-        StatusCodes.Status429TooManyRequests,
-        "too many wrong control tokens came from this address; try again in a minute"
-    );
-
-    private readonly WrongTokens _wrongTokens = new(clock);
-
     /// <summary>Returns null if the request may pass.</summary>
     public async Task<Refusal?> CheckAsync(HttpContext context, RouteKind kind)
     {
@@ -80,55 +68,37 @@ internal sealed class Access(
             return null;
         }
 
-        var given = Protection.TokenOf(request);
-        var hasToken = Protection.IsSameToken(given, options.ControlToken);
-
-        // Reading has no lockout, because a stranger may share the operator's address, on one machine or behind a proxy.
-        if (kind == RouteKind.Control && options is { AllowControl: true, ControlToken: not null })
-        {
-            if (_wrongTokens.IsOver(context.Connection.RemoteIpAddress))
-            {
-                return LockedOut;
-            }
-
-            if (given is not null && !hasToken)
-            {
-                _wrongTokens.Add(context.Connection.RemoteIpAddress);
-            }
-        }
-
-        var mayRead =
-            hasToken
-            || IsAuthorized(context)
-            || (isDevelopment && Protection.IsLocalRequest(request))
-            || await IsOpenAsync(context.RequestAborted).ConfigureAwait(false);
+        var hasToken = Protection.IsSameToken(Protection.TokenOf(request), options.ControlToken);
+        var mayRead = hasToken || IsAuthorized(context) || await IsOpenToAsync(request).ConfigureAwait(false);
 
         return !mayRead ? RefusalOfStranger(context)
             : kind == RouteKind.Control ? RefusalOfControl(request, hasToken)
             : null;
     }
 
-    /// <summary>Whether the request has met a policy of its endpoint. A fallback policy is not in the metadata, so it does not count.</summary>
+    /// <summary>Whether the request has met a policy that names the readers of its endpoint.</summary>
     private static bool IsAuthorized(HttpContext context) =>
         context.Items.ContainsKey(AuthorizationHasRun)
         && !AllowsAnonymous(context)
-        && context
-            .GetEndpoint()
-            ?.Metadata.Any(item =>
-                item is IAuthorizeData or AuthorizationPolicy
-                || (item is IAuthorizationRequirementData data && data.GetRequirements().Any())
-            ) == true;
+        && context.GetEndpoint()?.Metadata.Any(Readers.AreNamedBy) == true;
 
     private static bool AllowsAnonymous(HttpContext context) =>
         context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null;
 
-    private async Task<bool> IsOpenAsync(CancellationToken cancellationToken)
+    /// <summary>Whether the dashboard is open to everyone, or this is a developer's request to a member on the developer's own machine.</summary>
+    private async Task<bool> IsOpenToAsync(HttpRequest request)
     {
-        // A member knows its acknowledged checks only once it has started.
-        await monitor.Value.Ready.WaitAsync(cancellationToken).ConfigureAwait(false);
-        return monitor
-                .Value.Cluster.FindWrappedContext()
-                ?.Checks.IsAcknowledged(ProductionCheck.OpenDashboard.Id) == true;
+        // A member knows its options only once it has started.
+        await monitor.Value.Ready.WaitAsync(request.HttpContext.RequestAborted).ConfigureAwait(false);
+        var member = monitor.Value.Cluster.FindWrappedContext();
+
+        return member?.Checks.IsAcknowledged(ProductionCheck.OpenDashboard.Id) == true
+            || (
+                isDevelopment
+                && options.ControlToken is null
+                && member?.Options?.IsReachable != true
+                && Protection.IsLocalRequest(request)
+            );
     }
 
     private static Refusal RefusalOfToken(int status, HttpRequest request) =>
@@ -142,7 +112,7 @@ internal sealed class Access(
         }
 
         var state = isDevelopment
-            ? "this dashboard answers only its own page and tools on this machine, at localhost or 127.0.0.1"
+            ? "this dashboard answers only its own page and tools on this machine, at localhost or 127.0.0.1, and only if its member listens on loopback"
             : "this dashboard is closed outside Development";
         var first = AllowsAnonymous(context)
             ? "remove AllowAnonymous from MapSwim and its route group, because it cancels authorization, and "

@@ -18,6 +18,7 @@ internal sealed class Dashboard
     private readonly CancellationToken _stopping;
     private readonly EventStreams _streams;
     private readonly Access _access;
+    private readonly Action<EndpointBuilder> _checkReaders;
     private readonly PageActions _actions;
     private readonly Lazy<BeliefGathering> _beliefs;
     private readonly Lazy<Doctor> _doctor;
@@ -43,7 +44,20 @@ internal sealed class Dashboard
         );
         _doctor = new Lazy<Doctor>(() => new Doctor(_monitor.Value.Cluster, TimeProvider.System));
         var isDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
-        _access = new Access(options, isDevelopment, _monitor, ClockOf(services));
+        _access = new Access(options, isDevelopment, _monitor);
+
+        // The authorization middleware builds all endpoints at startup. An exception after that would fail the requests of the whole application.
+        _checkReaders = endpoint =>
+        {
+            if (
+                options.ControlToken is null
+                && !isDevelopment
+                && !lifetime.ApplicationStarted.IsCancellationRequested
+            )
+            {
+                Readers.RequireNamed(endpoint, services);
+            }
+        };
 
         // From the beginning, so that the timeline holds what happened before the first browser opened it.
         lifetime.WhenServing(() => _ = _monitor.Value);
@@ -58,6 +72,7 @@ internal sealed class Dashboard
 
         IEndpointConventionBuilder conventions = group;
         conventions.Finally(Protection.DisableOutputCache);
+        conventions.Finally(_checkReaders);
         return conventions;
     }
 

@@ -19,7 +19,7 @@ public static class SwimEndpointRouteBuilderExtensions
     /// <param name="pattern">The path of the page, such as <c>/swim</c>; the JSON is below it.</param>
     /// <param name="options">The dashboard's options; null for a read-only dashboard.</param>
     /// <returns>
-    /// A builder of conventions for the page and everything below it, such as <c>RequireAuthorization()</c>.
+    /// A builder of conventions for the page and everything below it, such as <c>RequireAuthorization("operators")</c>.
     /// </returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bounds.</exception>
     /// <remarks>

@@ -114,7 +114,7 @@ public sealed class OwnPageTests : TwoMembers
         var bearer = ("Authorization", $"Bearer {Token}");
 
         (await readOnly.PostAsync(path)).AssertError(HttpStatusCode.Forbidden, "read-only");
-        (await guarded.PostAsync(path)).AssertError(HttpStatusCode.Unauthorized, "control token");
+        (await guarded.PostAsync(path)).AssertError(HttpStatusCode.Forbidden, "control token");
         (await guarded.SendAsync(HttpMethod.Post, path, null, bearer)).AssertError(
             HttpStatusCode.Forbidden,
             "own page"
