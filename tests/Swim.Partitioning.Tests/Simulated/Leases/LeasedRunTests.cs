@@ -231,6 +231,27 @@ public sealed class LeasedRunTests
     }
 
     [Fact]
+    public void The_end_of_a_run_that_is_asked_for_is_shared_at_once_unless_its_start_was_not()
+    {
+        _job.RunSeconds = 0.2;
+        var member = Form(1)[0];
+        Until(30);
+
+        member.Process.Job!.Ask(runs: true);
+        _cluster.Run(0.1);
+        Assert.Equal([JobOutcome.Succeeded], SharedOutcomes());
+
+        member.Process.Job!.Ask(runs: true);
+        _cluster.Run(0.1);
+        Assert.Equal([JobOutcome.Succeeded], SharedOutcomes());
+
+        IEnumerable<JobOutcome> SharedOutcomes() =>
+            JobState
+                .Read(JobState.BytesIn(member.Member.Snapshot, "report").Span)!
+                .Runs.Select(run => run.Outcome);
+    }
+
+    [Fact]
     public void A_run_that_is_asked_for_waits_one_settle_time_beside_an_older_member_without_metadata()
     {
         var stranger = _cluster.Start();

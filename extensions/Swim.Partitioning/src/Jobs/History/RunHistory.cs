@@ -90,6 +90,13 @@ internal sealed class RunHistory(IJobEffects effects)
     /// <summary>Adds a run of this member that has begun or ended.</summary>
     public void Add(JobRunRecord own)
     {
+        // Whoever has requested a run gets its outcome now, so the state must not go on calling it running. Only a run whose start was written
+        // skips the wait, which allows at most two writes in an interval.
+        if (own is { Run.IsRequested: true, Outcome: not JobOutcome.Running } && !_hasNews)
+        {
+            _writeAt = TimeSpan.Zero;
+        }
+
         Merge([own]);
         _hasNews = true;
     }
