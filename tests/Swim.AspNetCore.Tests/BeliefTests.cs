@@ -43,6 +43,40 @@ public sealed class BeliefTests
     }
 
     [Fact]
+    public async Task A_member_is_missed_if_only_peers_know_it_and_its_latest_record_is_down()
+    {
+        var (crashed, removed) = (FakeCluster.IdentityOf(4), FakeCluster.IdentityOf(5));
+        var (left, refuted) = (FakeCluster.IdentityOf(6), FakeCluster.IdentityOf(7));
+        var predecessor = FakeCluster.IdentityOf(0, generation: 0);
+        _cluster.Remove(removed);
+
+        var view = await CompareAsync(
+            new(
+                Two,
+                0,
+                false,
+                [Down(crashed, 1), Down(removed), Down(left), Down(refuted), Down(Three)],
+                true,
+                []
+            ),
+            new(
+                Three,
+                0,
+                false,
+                [Down(crashed, 2), Left(left), Alive(refuted, 1), Down(predecessor)],
+                true,
+                []
+            )
+        );
+
+        Assert.Equal(
+            [($"{crashed}", 2, false), ($"{removed}", 0, true)],
+            view.Missed!.Select(one => (one.Identity, one.Incarnation, one.IsRemoved))
+        );
+        Assert.DoesNotContain(view.Members, one => one.EndPoint == $"{removed.EndPoint}");
+    }
+
+    [Fact]
     public async Task Beliefs_are_gathered_again_after_four_seconds()
     {
         var clock = new FakeTimeProvider();
@@ -87,13 +121,13 @@ public sealed class BeliefTests
         );
     }
 
-    private async Task<BeliefsView> CompareAsync(SwimBeliefs beliefs)
+    private async Task<BeliefsView> CompareAsync(params SwimBeliefs[] beliefs)
     {
-        _cluster.Beliefs = [beliefs];
+        _cluster.Beliefs = beliefs;
         var gathered = await new BeliefGathering(_cluster, TimeProvider.System).ReadAsync(
             null,
             Deadline.Token
         );
-        return new BeliefComparison(gathered).View(null);
+        return new BeliefComparison(gathered, _cluster.Snapshot).View(null);
     }
 }

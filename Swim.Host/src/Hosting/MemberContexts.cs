@@ -84,6 +84,13 @@ internal static class MemberContexts
             .WaitAsync(cancellationToken)
         ?? Task.CompletedTask;
 
+    /// <inheritdoc cref="RemovedMembers.RemoveReported"/>
+    public static Task<NodeIdentity> RemoveReportedAsync(
+        this ISwimCluster cluster,
+        MemberRecord<NodeIdentity> record,
+        CancellationToken cancellationToken
+    ) => ((SwimNode)cluster.GetContext().Cluster!).RemoveReportedAsync(record, cancellationToken);
+
     /// <summary>Returns the context of a node or a service, or of the running member that a wrapper stands for; null for any other cluster.</summary>
     public static IMemberContext? FindWrappedContext(this ISwimCluster cluster) =>
         cluster.FindContext() ?? RunningNodes.Find(cluster.Identity)?.Context;

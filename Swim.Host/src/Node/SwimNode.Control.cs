@@ -85,6 +85,17 @@ public sealed partial class SwimNode : ISwimControl
         return removed;
     }
 
+    /// <inheritdoc cref="RemovedMembers.RemoveReported"/>
+    internal async Task<NodeIdentity> RemoveReportedAsync(
+        MemberRecord<NodeIdentity> record,
+        CancellationToken cancellationToken
+    )
+    {
+        await WriteStateAsync(() => _parts.Removed.RemoveReported(record), cancellationToken)
+            .ConfigureAwait(false);
+        return record.Identity;
+    }
+
     private void RequireSharedItems(string purpose)
     {
         if (Member.Options.WireProtocol?.HasSharedItems == false)

@@ -45,7 +45,13 @@ internal static class Standings
 
         return record.IsActive ? Standing.Active
             : record.HasLeft ? Standing.Left
-            : MemberRemovals.Cover(snapshot, record) ? Standing.Removed
+            : snapshot.IsCoveredByRemoval(record) ? Standing.Removed
             : Standing.Silent;
     }
+
+    /// <summary>Whether a removal holds at a member that has this record, which may be a peer's (R23.1).</summary>
+    public static bool IsCoveredByRemoval(
+        this SwimSnapshot<NodeIdentity> snapshot,
+        MemberRecord<NodeIdentity> record
+    ) => !record.IsActive && !record.HasLeft && MemberRemovals.Cover(snapshot, record);
 }

@@ -10,6 +10,7 @@ internal sealed class BeliefComparison
     private const int MaxLinks = 400;
 
     private readonly GatheredBeliefs _gathered;
+    private readonly SwimSnapshot<NodeIdentity> _now;
 
     // By the member that believes it, this one first.
     private readonly OrderedDictionary<NodeIdentity, KnownRecords> _known = new(SameAddress.Instance);
@@ -17,13 +18,16 @@ internal sealed class BeliefComparison
     // The members on which they disagree, each with what most believe.
     private readonly Dictionary<NodeIdentity, string> _disputed = new(SameAddress.Instance);
 
-    public BeliefComparison(GatheredBeliefs gathered)
+    /// <param name="gathered">The answers, which may be a few seconds old.</param>
+    /// <param name="now">What this member knows now, so that a removal shows at once.</param>
+    public BeliefComparison(GatheredBeliefs gathered, SwimSnapshot<NodeIdentity> now)
     {
         _gathered = gathered;
+        _now = now;
 
         foreach (var beliefs in gathered.Beliefs)
         {
-            _known.TryAdd(beliefs.Observer, new KnownRecords(beliefs, gathered.Own));
+            _known.TryAdd(beliefs.Observer, new KnownRecords(beliefs, now));
         }
 
         foreach (
@@ -73,9 +77,18 @@ internal sealed class BeliefComparison
                     )),
             ],
             [.. Links().OrderByDescending(link => link.From == name || link.To == name).Take(MaxLinks)],
-            _gathered.Own.Members.Count + 1
+            _gathered.Own.Members.Count + 1,
+            [.. MissedMembers.Of(_gathered, _now).Select(ViewOfMissed)]
         );
     }
+
+    private MissedView ViewOfMissed(MemberRecord<NodeIdentity> record) =>
+        new(
+            record.Identity.ToString(),
+            record.Identity.EndPoint.ToString(),
+            record.Incarnation,
+            _now.IsCoveredByRemoval(record)
+        );
 
     private ObserverView ViewOf(NodeIdentity observer)
     {
@@ -146,7 +159,7 @@ internal sealed class BeliefComparison
             .Records.DistinctBy(record => record.Identity, SameAddress.Instance)
             .ToDictionary(
                 record => record.Identity,
-                record => ViewConversion.StatusOf(record, own.IsRemoved(record.Identity)),
+                record => ViewConversion.StatusOf(record, own.IsCoveredByRemoval(record)),
                 SameAddress.Instance
             );
 

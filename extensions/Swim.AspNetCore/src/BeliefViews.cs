@@ -11,13 +11,27 @@ namespace Swim.AspNetCore;
 /// </param>
 /// <param name="Links">Who cannot reach whom, at most 400; those of the member that the request names come first.</param>
 /// <param name="Active">The number of members that could be asked: this one, and those that it holds to be alive or suspect.</param>
+/// <param name="Missed">The members that others list as down, and of which this one has no record.</param>
 internal sealed record BeliefsView(
     DateTime Time,
     IReadOnlyList<ObserverView> Observers,
     int Differing,
     IReadOnlyList<MemberBeliefsView> Members,
     IReadOnlyList<LinkView> Links,
-    int Active
+    int Active,
+    IReadOnlyList<MissedView>? Missed = null
+);
+
+/// <summary>A member that others list as down, and of which this one has no record.</summary>
+/// <param name="Identity">The latest identity that they know at its address.</param>
+/// <param name="EndPoint">Its address.</param>
+/// <param name="Incarnation">The incarnation at which it was declared Down.</param>
+/// <param name="IsRemoved">Whether an operator has removed it.</param>
+internal sealed record MissedView(
+    string Identity,
+    [property: JsonPropertyName("endpoint")] string EndPoint,
+    int Incarnation,
+    bool IsRemoved
 );
 
 /// <summary>A member that was asked what it believes.</summary>

@@ -1,12 +1,13 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
+using Swim.Host;
 
 namespace Swim.AspNetCore;
 
 /// <summary>Answers what several members believe: of all members, or of one in particular.</summary>
 internal static class Beliefs
 {
-    public static async Task AnswerAsync(HttpContext context, BeliefGathering gathering)
+    public static async Task AnswerAsync(HttpContext context, ISwimCluster cluster, BeliefGathering gathering)
     {
         IPEndPoint? focus = null;
 
@@ -24,7 +25,7 @@ internal static class Beliefs
             .JsonAsync(
                 context,
                 StatusCodes.Status200OK,
-                new BeliefComparison(gathered).View(focus),
+                new BeliefComparison(gathered, cluster.Snapshot).View(focus),
                 DashboardJson.Default.BeliefsView
             )
             .ConfigureAwait(false);

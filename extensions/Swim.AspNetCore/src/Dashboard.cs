@@ -127,7 +127,9 @@ internal sealed class Dashboard
             WithMonitorAsync(context, (_, monitor) => Why.AnswerAsync(context, monitor.Cluster))
         );
         Get(endpoints, $"beliefs/{{{MemberAddress.Name}?}}", context =>
-            WithMonitorAsync(context, (_, _) => Beliefs.AnswerAsync(context, _beliefs.Value))
+            WithMonitorAsync(context, (_, monitor) =>
+                Beliefs.AnswerAsync(context, monitor.Cluster, _beliefs.Value)
+            )
         );
         MapFeatures(endpoints);
         MapControls(endpoints);
@@ -166,7 +168,9 @@ internal sealed class Dashboard
         Post(endpoints, "query", Control.QueryAsync);
         Post(endpoints, "tags", MemberControl.ChangeTagsAsync);
         Post(endpoints, "join", MemberControl.JoinAsync);
-        Post(endpoints, "remove", MemberControl.RemoveAsync);
+        Post(endpoints, "remove", (context, cluster) =>
+            MemberControl.RemoveAsync(context, cluster, _beliefs.Value)
+        );
     }
 
     private DashboardMonitor Start(IServiceProvider services, ISwimCluster cluster)

@@ -27,6 +27,7 @@ internal sealed partial class DashboardMonitor(
     private readonly TaskCompletionSource _ready = NewSignal();
     private long _suspicions;
     private long _linkFaults;
+    private DateTime? _startedAt;
     private DateTime? _lastTroubleAt;
     private Roster? _roster;
     private TaskCompletionSource _updated = NewSignal();
@@ -50,6 +51,7 @@ internal sealed partial class DashboardMonitor(
             {
                 lock (_lock)
                 {
+                    _startedAt ??= clock.GetUtcNow().UtcDateTime;
                     Roster.Apply(watched);
                 }
 
@@ -264,7 +266,8 @@ internal sealed partial class DashboardMonitor(
             ViewConversion.Convert(cluster.Statistics),
             [.. hints.Where(hint => hint.IsOwn).Select(Why.ViewOf)],
             _lastTroubleAt,
-            [.. hints.Where(hint => hint.IsCauseAtOther(snapshot)).Select(Why.ViewOf)]
+            [.. hints.Where(hint => hint.IsCauseAtOther(snapshot)).Select(Why.ViewOf)],
+            _startedAt
         );
     }
 

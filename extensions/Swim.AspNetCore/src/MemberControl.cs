@@ -37,12 +37,15 @@ internal static class MemberControl
             .ConfigureAwait(false);
     }
 
-    public static async Task RemoveAsync(HttpContext context, ISwimCluster cluster)
+    public static async Task RemoveAsync(HttpContext context, ISwimCluster cluster, BeliefGathering gathering)
     {
-        var control = await ControlOfAsync(cluster, context.RequestAborted).ConfigureAwait(false);
-        var identity = await control
-            .RemoveMemberAsync(context.Request.Query["member"].ToString(), context.RequestAborted)
-            .ConfigureAwait(false);
+        var (member, stop) = (context.Request.Query["member"].ToString(), context.RequestAborted);
+        var control = await ControlOfAsync(cluster, stop).ConfigureAwait(false);
+        var missed = await MissedMembers.FindAsync(member, cluster, gathering, stop).ConfigureAwait(false);
+        var removing = missed is { } reported
+            ? cluster.RemoveReportedAsync(reported, stop)
+            : control.RemoveMemberAsync(member, stop);
+        var identity = await removing.ConfigureAwait(false);
         var snapshot = cluster.Snapshot;
         var hasLeft = snapshot.TryGetMember(identity, out var record) && record.HasLeft;
         var removed = new RemovedView(identity.ToString(), snapshot.GetMetadata(identity).Name, hasLeft);

@@ -54,7 +54,7 @@ internal sealed record EventView(
 /// The member that serves the dashboard. Its local health (R14.1) is from 0, which is good, to 7, and it is impaired while
 /// its process runs late (R14.4). The counts of members by status include itself. The hints are those about itself.
 /// The last trouble is the time of the latest event that a healthy cluster does not have; null if there was none.
-/// The hints about others are those that name another member as a cause of trouble.
+/// The hints about others are those that name another member as a cause of trouble. The dashboard has seen no event before its start.
 /// </summary>
 internal sealed record StatusView(
     string Identity,
@@ -76,7 +76,8 @@ internal sealed record StatusView(
     StatisticsView Statistics,
     IReadOnlyList<HintView> Hints,
     DateTime? LastTroubleAt,
-    IReadOnlyList<HintView> HintsAboutOthers
+    IReadOnlyList<HintView> HintsAboutOthers,
+    DateTime? StartedAt = null
 );
 
 /// <summary>The figures of the member since it started.</summary>

@@ -42,6 +42,15 @@ internal sealed class RemovedMembers(HostedMember member) : Feature
         return record.Identity;
     }
 
+    /// <summary>Removes a member by a peer's Down record of it. The removal needs that record's incarnation to hold at the peer.</summary>
+    public void RemoveReported(MemberRecord<NodeIdentity> record)
+    {
+        if (!MemberRemovals.Cover(member.Snapshot, record))
+        {
+            Publish(new MemberRemoval(record.Identity, record.Incarnation));
+        }
+    }
+
     public override void Delivered(SharedItem<NodeIdentity> item)
     {
         if (item.Kind == SharedItemKind.State && MemberRemovals.IsKey(item.Key))
