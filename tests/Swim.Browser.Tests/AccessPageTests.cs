@@ -7,6 +7,7 @@ namespace Swim.Browser.Tests;
 public sealed class AccessPageTests(Chromium browser) : IClassFixture<Chromium>, IAsyncDisposable
 {
     private const string Prompt = "#token-dialog[open]";
+    private const string Outdated = "does not accept the token that this tab had";
 
     private static readonly SwimDashboardOptions WithToken = new()
     {
@@ -130,11 +131,35 @@ public sealed class AccessPageTests(Chromium browser) : IClassFixture<Chromium>,
 
         // In a tab that has the token of an earlier start, the new link changes only the fragment.
         var asking = await browser.OpenAsync($"{url}#token=0123456789abcdef");
-        await asking.ReadsAsync($"{Prompt} #token-error", "That token is wrong.");
+        await asking.HasAsync($"{Prompt} #token-error:has-text('{Outdated}')", 1);
         await asking.EvaluateAsync("link => { location.href = link; }", link);
         await asking.IsLiveAsync();
         await asking.HasAsync(Prompt, 0);
         Assert.Equal(url, asking.Url);
+    }
+
+    [Fact]
+    public async Task After_a_restart_with_a_new_token_the_dialog_says_so_and_accepts_a_pasted_link()
+    {
+        const string NewToken = "fedcba9876543210-token";
+        await using var site = new GuardedSite();
+        site.App.MapSwim("/swim", WithToken);
+        await site.ServeAsync();
+        var url = site.Url;
+        var page = await browser.OpenAsync($"{url}/swim");
+        await EnterAsync(page, GuardedSite.Token);
+        await page.IsLiveAsync();
+
+        await site.DisposeAsync();
+        await using var restarted = new GuardedSite();
+        restarted.App.Urls.Add(url);
+        restarted.App.MapSwim("/swim", WithToken with { ControlToken = NewToken });
+        await restarted.ServeAsync();
+
+        await page.HasAsync($"{Prompt} #token-error:has-text('{Outdated}')", 1);
+        await Chromium.KeepAsync(page, "token-outdated", isWhole: false);
+        await EnterAsync(page, $"{url}/swim/#token={NewToken}");
+        await page.IsLiveAsync();
     }
 
     private static async Task EnterAsync(IPage page, string token)

@@ -63,7 +63,7 @@ public sealed class ActionPageTests(Chromium browser) : PageTests(browser)
     }
 
     [Fact]
-    public async Task A_result_stands_at_its_row_until_the_row_changes_and_the_focus_stays()
+    public async Task A_result_stands_at_its_row_until_it_is_closed_and_the_focus_stays()
     {
         var (page, queues) = await OpenQueuesAsync();
         var purge = Button("Purge: queue-14");
@@ -76,8 +76,39 @@ public sealed class ActionPageTests(Chromium browser) : PageTests(browser)
         // The row moves to the top with its new status.
         queues.Statuses["queue-14"] = "blocked";
         await page.HasAsync($"{Row("queue-14")}:first-of-type .status:text-is('blocked')", 1);
-        await page.HasAsync(".result", 0);
         await page.HasAsync($"{purge}:focus", 1);
+
+        await page.ClickAsync(".views a[href='#cluster']");
+        await page.ClickAsync("#feature-links a[href='#page/queues']");
+        await page.ClickAsync($"{Row("queue-14")} .result:has-text('Purged queue-14') button");
+        await page.HasAsync(".result", 0);
+    }
+
+    [Fact]
+    public async Task A_row_follows_the_result_of_a_short_run()
+    {
+        await using var shop = await Shop.StartAsync(instances: 1, swim =>
+            Shop.AddJob(swim, "import", Never)
+        );
+        var page = await OpenJobsAsync(shop, 1);
+
+        // The timers of the usual period no longer fire, so the row must follow the result without them.
+        await page.EvaluateAsync(
+            "{ const set = setTimeout; window.setTimeout = (run, delay) => (delay < 5000 ? set(run, delay) : 0); }"
+        );
+        shop.Work["import"] = _ => throw new IOException("No price list.");
+        await page.ClickAsync(Button("Run now: import"));
+        await page.HasAsync($"{Row("import")} .status:text-is('failing')", 1);
+        await page.ClickAsync(Button("Stack trace: import"));
+        await page.HasAsync(".result", 2);
+        shop.Work.Clear();
+        await page.ClickAsync(Button("Run now: import"));
+        await page.HasAsync($"{Row("import")} .status:text-is('ok')", 1);
+        await page.HasAsync(".tally", 0);
+
+        await page.HasAsync(".result:has-text('has succeeded')", 1);
+        await page.HasAsync(".result", 2);
+        await Chromium.KeepAsync(page, "actions-results");
     }
 
     [Fact]

@@ -47,9 +47,17 @@ public sealed class CounterTests(Chromium browser) : PageTests(browser)
         await using var scene = await Scene.StartAsync(members: 1);
         var page = await Browser.OpenAsync(scene.Url);
         await page.Clock.InstallAsync();
+        await page.AddInitScriptAsync(
+            """
+            const send = window.fetch;
+            window.fetch = (path, request) => {
+              if (path === "stream") request.signal.onabort = () => (window.gaveUp = true);
+              return send(path, request);
+            };
+            """
+        );
         await page.ReloadAsync();
         await page.IsLiveAsync();
-        await page.EvaluateAsync("() => { AbortController.prototype.abort = () => window.gaveUp = true; }");
 
         await page.Clock.FastForwardAsync("00:30");
         Assert.False(await page.EvaluateAsync<bool>("window.gaveUp === true"), "it gave up within a period");

@@ -27,6 +27,21 @@ public sealed class TablePageTests(Chromium browser) : PageTests(browser)
     }
 
     [Fact]
+    public async Task A_normal_stop_of_the_serving_member_is_no_alarm()
+    {
+        await using var node = SwimNode.Start(new() { BindEndPoint = new(IPAddress.Loopback, 0) });
+        var page = await OpenAsync(node);
+        await page.IsLiveAsync();
+
+        await node.LeaveAsync(Deadline.Token);
+
+        await page.ReadsAsync("#events li[data-kind=defunct] b", "left");
+        await page.HasAsync("#notice.calm:has-text('This member has left')", 1);
+        await page.HasAsync("[data-tone=down]:visible", 0);
+        await Chromium.KeepAsync(page, "left");
+    }
+
+    [Fact]
     public async Task A_thousand_members_are_found_by_their_tags()
     {
         const int Count = 1_000;

@@ -75,6 +75,38 @@ public sealed class TagsOnPageTests(Chromium browser) : PageTests(browser)
         Assert.Equal(-1, shown.AsSpan().IndexOfAny("\u202E\u2067\u001B"));
     }
 
+    [Theory]
+    [InlineData("constructor")]
+    [InlineData("__proto__")]
+    public async Task A_tag_with_the_name_of_a_property_of_objects_is_text(string key)
+    {
+        Describe("web-1", (key, "a"), ("toString", "b"));
+        var page = await OpenAsync(Cluster);
+
+        await page.ClickAsync($"#heads button[data-column='tag:{key}']");
+
+        await page.ListsAsync("web-1", "shop-1");
+        Assert.Equal(["a", "b", "", ""], await page.Locator("#rows td.tag").AllTextContentsAsync());
+    }
+
+    [Fact]
+    public async Task A_search_matches_nothing_hidden_and_escape_closes_the_menu_of_columns()
+    {
+        var member = FakeCluster.IdentityOf(2, generation: 555);
+        Cluster.Learn(member, MemberStatus.Alive);
+        Describe("web-1", ("zone", "eu"), ("swim:affinity", "555"));
+        var page = await OpenAsync(Cluster);
+
+        await page.FillAsync("#filter", $"{member}");
+        await page.ListsAsync($"{member.EndPoint}");
+        await page.FillAsync("#filter", "555");
+        await page.ReadsAsync("#shown", "0 of 3");
+
+        await page.ClickAsync(".chooser summary");
+        await page.PressAsync("#columns input", "Escape");
+        await page.HasAsync(".chooser:not([open]) summary:focus", 1);
+    }
+
     private void Describe(string name, params (string Key, string Value)[] tags)
     {
         Cluster.Learn(Other, MemberStatus.Alive);

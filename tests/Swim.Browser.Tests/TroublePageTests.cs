@@ -27,7 +27,7 @@ public sealed class TroublePageTests(Chromium browser) : PageTests(browser)
     }
 
     [Fact]
-    public async Task A_cause_takes_the_place_of_the_banners_of_features_and_marks_its_member()
+    public async Task A_hint_marks_its_member_and_hides_no_trouble_of_a_feature()
     {
         var cluster = Scene.ClusterOf(members: 3);
         cluster.GetPages().Add(new TroubledPage("caches"));
@@ -49,8 +49,9 @@ public sealed class TroublePageTests(Chromium browser) : PageTests(browser)
         cluster.Resynchronize();
 
         await page.ReadsAsync("#hints-title", "web-2 needs attention");
-        await page.HasAsync(".banner:visible", 1);
-        await page.HasAsync("#symptoms a", 2);
+        await page.ReadsAsync("#hints:visible p", "Allow TCP.");
+        await page.HasAsync("#feature-troubles .banner:visible:has-text('It waits.')", 2);
+        await Chromium.KeepAsync(page, "hint-and-troubles");
         await page.ReadsAsync($"tr[data-endpoint='{blocked.EndPoint}'] .alarm:visible", "TCP blocked");
         await page.HasAsync("#rows .alarm:visible", 1);
     }

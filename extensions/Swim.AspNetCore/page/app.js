@@ -8,10 +8,12 @@ import { keepFocus } from "./focus.js";
 import { Link } from "./link.js";
 import { MemberPage } from "./member.js";
 import { Members } from "./members.js";
+import { followMissed } from "./missed.js";
 import { Probes, Rates } from "./plots.js";
+import { askAgain } from "./polling.js";
 import { follow, linkTo } from "./route.js";
 import { Timeline, sentence } from "./timeline.js";
-import { Trouble, causesOf, symptomKinds } from "./trouble.js";
+import { Trouble, causesOf } from "./trouble.js";
 import { find, printable, timeOfDay, write, zoneAt } from "./words.js";
 
 const countersKept = 180;
@@ -25,11 +27,12 @@ const rates = new Rates();
 const memberPage = new MemberPage(members, timeline, probes, request);
 const clusterPage = new ClusterPage(members);
 const features = new FeatureList(request);
-const featurePage = new FeaturePage(request);
+const featurePage = new FeaturePage(request, () => features.hurry());
 
 let status = null;
 let counters = [];
 let lostAt = null;
+let lostBecause = "";
 let isDue = false;
 
 // How far the server's clock is ahead of ours, so that ages are right on a phone with a wrong clock.
@@ -39,6 +42,9 @@ const serverNow = () => Date.now() + ahead;
 function take(name, data) {
   ahead = Date.parse(data.time) - Date.now();
   status = data.status;
+
+  // The other parts of the page show errors or old answers, and the member may have restarted meanwhile.
+  if (lostAt) askAgain();
   lostAt = null;
 
   if (name === "snapshot") {
@@ -61,7 +67,8 @@ function take(name, data) {
   request();
 }
 
-function lose() {
+function lose(reason) {
+  lostBecause = reason;
   lostAt ??= Date.now();
   request();
 }
@@ -80,17 +87,16 @@ function drawAll() {
   if (!status) return;
   drawStatus();
   const now = serverNow();
-  const causes = causesOf(status);
-  features.draw(featurePage.name, causes.length > 0);
-  featurePage.draw(status.allowsControl, now);
+  const isConnected = lostAt === null;
+  features.draw(featurePage.name, isConnected);
+  featurePage.draw(status.allowsControl, isConnected, now);
 
   // The page of jobs reports the troubles of all members, which include the hints of this one.
   const isOnJobsPage = (hint) => hint.kind.startsWith("job-") && features.hasTrouble("jobs");
-  const isSymptom = (hint) => causes.length > 0 && symptomKinds.has(hint.kind);
-  const own = status.hints.filter((hint) => !isOnJobsPage(hint) && !isSymptom(hint));
+  const own = status.hints.filter((hint) => !isOnJobsPage(hint));
   trouble.draw({ ...status, hints: [...status.hintsAboutOthers, ...own] }, now, features.hasTrouble());
-  members.mark(causes);
-  memberPage.draw(status, now);
+  members.mark(causesOf(status));
+  memberPage.draw(status, isConnected, now);
   if (find("overview-page").hidden) return;
   drawAlarms(counters, now);
   members.draw(now);
@@ -101,17 +107,18 @@ function drawAll() {
 
 function drawLink() {
   const hasLeft = status?.hasLeft ?? false;
-  const [state, word] = lostAt ? ["lost", "disconnected"] : !status ? ["waiting", "connecting"] : ["live", "live"];
+  const [state, word] = lostAt ? [hasLeft ? "left" : "lost", "disconnected"] : !status ? ["waiting", "connecting"] : ["live", "live"];
   find("link").dataset.state = state;
   write(find("link"), word);
   document.body.classList.toggle("stale", lostAt !== null);
 
   const notice = find("notice");
   const left = hasLeft ? "This member has left the cluster. " : "";
-  const lost = lostAt
-    ? `Not connected since ${timeOfDay(lostAt)}: what is shown is from before. Connecting again by itself.`
-    : "";
+  const reason = hasLeft ? "" : `: ${lostBecause.replace(/\.$/, "")}`;
+  const stale = status ? "The page shows what it knew before, and its controls are off. " : "";
+  const lost = lostAt ? `Not connected since ${timeOfDay(lostAt)}${reason}. ${stale}It connects again by itself.` : "";
   write(notice, left + lost);
+  notice.classList.toggle("calm", hasLeft);
   notice.hidden = notice.textContent === "";
 }
 
@@ -124,7 +131,6 @@ function drawStatus() {
   const bound = status.boundTo === status.endpoint ? "" : `, listening on ${status.boundTo}`;
   write(find("about"), address + bound);
   write(find("zone"), `Times in ${zoneAt(serverNow())}`);
-  for (const id of ["leave", "remove"]) find(id).disabled = lostAt !== null;
 }
 
 const link = new Link(take, lose);
@@ -137,6 +143,10 @@ follow(({ name, endpoint, page = null, text = "" }) => {
   request();
 });
 link.open();
+followMissed((rows) => {
+  members.putMissed(rows);
+  request();
+});
 
 // Ages and plots move on when nothing happens, and fit when the window changes.
 setInterval(request, 1_000);

@@ -164,9 +164,11 @@ export function drawValue(value, place) {
 }
 
 /** @param {unknown} value */
+export const textOf = (value) => [value].flat().map((part) => (typeof part === "object" ? JSON.stringify(part) : part)).join(", ");
+
+/** @param {unknown} value */
 function plainText(value) {
-  const parts = [value].flat().map((part) => (typeof part === "object" ? JSON.stringify(part) : part));
-  const text = parts.join(", ");
+  const text = textOf(value);
 
   // Short words stay whole. A long word may break anywhere, or it would widen its column.
   return make("span", /\S{17}/.test(text) ? "" : "words", text);

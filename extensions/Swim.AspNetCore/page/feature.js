@@ -4,7 +4,7 @@ import { distance, memberLinks, styleOf } from "./cells.js";
 import { Polling } from "./polling.js";
 import { Results, drawResult, isAt } from "./results.js";
 import { linkToPage } from "./route.js";
-import { act, control, jsonOf, reasonOf, send } from "./server.js";
+import { NoAnswer, act, control, jsonOf, reasonOf, send } from "./server.js";
 import { drawTable } from "./tables.js";
 import { countOf, fill, find, make, oneLine, printable, write } from "./words.js";
 
@@ -45,10 +45,15 @@ export class FeaturePage {
   #typing = 0;
   #now = 0;
   #changed;
+  #acted;
 
-  /** @param {() => void} changed Is called when there is something new to draw. */
-  constructor(changed) {
+  /**
+   * @param {() => void} changed Is called when there is something new to draw.
+   * @param {() => void} acted Is called when an action may have changed the cluster.
+   */
+  constructor(changed, acted) {
     this.#changed = changed;
+    this.#acted = acted;
     part("page").addEventListener("click", (event) => this.#clicked(/** @type {HTMLElement} */ (event.target)));
 
     part("find").addEventListener("input", () => {
@@ -67,7 +72,6 @@ export class FeaturePage {
    * @param {string} lookUp The text for its search field.
    */
   open(name, lookUp) {
-    this.#results.leave(this.name);
     this.name = name;
     this.#content = null;
     this.#problem = "";
@@ -80,11 +84,12 @@ export class FeaturePage {
 
   /**
    * @param {boolean} allowsControl
+   * @param {boolean} isConnected
    * @param {number} now The time of the server.
    */
-  draw(allowsControl, now) {
-    if (this.name === null) return;
+  draw(allowsControl, isConnected, now) {
     this.#now = now;
+    if (this.name === null) return;
     const content = this.#content;
     const unused = content?.isUsed === false ? "No member of the cluster uses this feature." : "";
     write(part("title"), content?.title ?? this.name[0].toUpperCase() + this.name.slice(1));
@@ -95,12 +100,13 @@ export class FeaturePage {
     part("find").placeholder = printable(content?.lookUpLabel);
     part("find").ariaLabel = printable(content?.lookUpLabel);
     part("reveal").hidden = !content?.revealLabel || !allowsControl;
+    part("reveal").disabled = !isConnected && !this.#isRevealed;
     write(part("reveal"), this.#isRevealed ? "Hide again" : content?.revealLabel);
 
     const problems = this.#problem ? [{ tone: "bad", text: this.#problem }] : [];
     fill(part("notes"), [...problems, ...(content?.troubles ?? [])], note);
     fill(part("gaps"), content?.unanswered.length || content?.notAsked ? [gapsOf(content)] : [], gaps);
-    this.#drawTables(content, allowsControl);
+    this.#drawTables(content, allowsControl, isConnected);
 
     for (const element of part("tables").querySelectorAll("span"))
       if (element.dataset.time) write(element, distance(now - Number(element.dataset.time)));
@@ -109,14 +115,15 @@ export class FeaturePage {
   /**
    * @param {Content | null} content
    * @param {boolean} allowsControl
+   * @param {boolean} isConnected
    */
-  #drawTables(content, allowsControl) {
+  #drawTables(content, allowsControl, isConnected) {
     const tables = (content?.tables ?? []).filter((table) => table.rows.length > 0 || table.emptyText);
     const results = this.#results.of(this.name);
 
     // An action may have removed its own row, or a search may hide the row.
     const rowless = results.filter((result) => !tables.some((table) => table.rows.some((row) => isAt(result, table, row))));
-    fill(part("results"), content ? rowless : [], drawResult);
+    fill(part("results"), content || this.#problem ? rowless : [], drawResult);
 
     // A table is drawn again only if it has changed itself, so that text in the others stays selected.
     fill(part("tables"), tables.map((table) => table.name), section);
@@ -124,7 +131,7 @@ export class FeaturePage {
     for (const [at, table] of tables.entries()) {
       const hasTitle = table.title !== content?.title;
       const own = results.filter((result) => result.table === table.name);
-      const view = { table, hasTitle, showsAll: this.#unfolded.has(table.name), allowsControl, results: own };
+      const view = { table, hasTitle, showsAll: this.#unfolded.has(table.name), allowsControl, isConnected, results: own };
       fill(part("tables").children[at], [view], (/** @type {typeof view} */ each) => fragmentOf(drawTable(each)));
     }
   }
@@ -146,7 +153,6 @@ export class FeaturePage {
       const content = await jsonOf(await (this.#isRevealed ? control(path) : send(path)));
       if (!isWanted()) return;
       this.#content = content;
-      this.#results.expire(name, content.tables);
       this.#problem = "";
     } catch (error) {
       if (!isWanted()) return;
@@ -178,16 +184,21 @@ export class FeaturePage {
     const { title, onlyReads = false } = column ?? {};
     if (!onlyReads && !confirm(printable(`${title}: ${argument}?`))) return;
 
-    const end = this.#results.begin({ page, table, row, action, argument, onlyReads }, `${title}: waiting for the result…`);
+    const end = this.#results.begin({ page, table, row, action, argument }, `${title}: waiting for the result…`);
     const path = `pages/${page}/${encodeURIComponent(action)}?argument=${encodeURIComponent(argument)}`;
     const refresh = () => page === this.name && this.#polling.again();
-    const { succeeded, text, lines } = await act(path, refresh).catch((error) => ({ succeeded: false, text: `${title}: ${reasonOf(error)}` }));
+    const { succeeded, text, lines } = await act(path, refresh).catch((error) => {
+      const doubt = error instanceof NoAnswer && !onlyReads ? "the result is not known, because " : "";
+      return { succeeded: false, text: `${title}: ${doubt}${reasonOf(error)}` };
+    });
 
     const success = onlyReads ? "neutral" : "good";
     end({ tone: succeeded ? success : "bad", text, lines, time: this.#now });
     write(find("announcer"), oneLine(text));
     this.#changed();
-    refresh();
+    if (onlyReads) return;
+    this.#polling.hurry();
+    this.#acted();
   }
 }
 

@@ -3,7 +3,8 @@
 import { styleOf } from "./cells.js";
 import { Polling, get } from "./polling.js";
 import { linkToPage } from "./route.js";
-import { count, fill, find, make, oneLine } from "./words.js";
+import { reasonOf } from "./server.js";
+import { count, fill, find, make, oneLine, write } from "./words.js";
 
 /**
  * @typedef {{ tone: string, text: string }} Trouble
@@ -19,16 +20,29 @@ export class FeatureList {
   /** @type {Entry[]} */
   #entries = [];
   #polling = new Polling();
+  #problem = "";
 
   /** @param {() => void} changed Is called when there is something new to draw. */
   constructor(changed) {
     this.#polling.start(async (/** @type {() => boolean} */ isWanted) => {
-      // A lost connection has its own notice, and the last list stays until the connection is back.
-      const entries = await get("pages?brief=true").catch(() => null);
-      if (!Array.isArray(entries) || !isWanted()) return;
-      this.#entries = entries.map((entry) => ({ ...entry, troubles: entry.troubles ?? [] }));
+      try {
+        /** @type {Entry[]} */
+        const entries = await get("pages?brief=true");
+        if (!isWanted()) return;
+        this.#entries = entries.map((entry) => ({ ...entry, troubles: entry.troubles ?? [] }));
+        this.#problem = "";
+      } catch (error) {
+        if (!isWanted()) return;
+        this.#problem = `Pages and their troubles may be missing or outdated, because their list could not be read: ${reasonOf(error)}`;
+      }
+
       changed();
     });
+  }
+
+  /** Follows the troubles closely, because an action is about to change them. */
+  hurry() {
+    this.#polling.hurry();
   }
 
   /** @param {string} [name] A page; any page if it is left out. */
@@ -38,20 +52,19 @@ export class FeatureList {
 
   /**
    * @param {string | null} open The page that is shown, which lists its own troubles.
-   * @param {boolean} hasCause Whether a hint explains the troubles, whose banner then only links to their pages.
+   * @param {boolean} isConnected A lost connection has its own notice.
    */
-  draw(open, hasCause) {
+  draw(open, isConnected) {
     const links = this.#entries.map((entry) => ({ entry, isOpen: entry.name === open }));
     fill(find("feature-links"), links.map(withoutTexts), link);
 
     const troubled = open === null ? this.#entries.filter((entry) => entry.troubles.length > 0) : [];
     const isBad = (/** @type {Entry} */ entry) => Number(toneOf(entry) === "down");
-    fill(find("feature-troubles"), hasCause ? [] : troubled.toSorted((a, b) => isBad(b) - isBad(a)), banner);
+    fill(find("feature-troubles"), troubled.toSorted((a, b) => isBad(b) - isBad(a)), banner);
 
-    const affected = hasCause ? troubled.map(({ name, title }) => ({ name, title })) : [];
-    const line = /** @type {HTMLElement} */ (find("symptoms"));
-    line.hidden = affected.length === 0;
-    fill(line, [affected], symptoms);
+    const problem = /** @type {HTMLElement} */ (find("pages-problem"));
+    write(problem, this.#problem);
+    problem.hidden = !this.#problem || !isConnected;
   }
 }
 
@@ -78,19 +91,6 @@ function link({ name, title, total, tone, isOpen }) {
   }
 
   return element;
-}
-
-/** @param {{ name: string, title: string }[]} pages */
-function symptoms(pages) {
-  const sentence = make("span", "", "This may be why these pages report trouble: ");
-
-  for (const [at, { name, title }] of pages.entries()) {
-    const anchor = make("a", "", title);
-    anchor.href = linkToPage(name);
-    sentence.append(anchor, at < pages.length - 1 ? ", " : ".");
-  }
-
-  return sentence;
 }
 
 /** @param {Entry} entry */

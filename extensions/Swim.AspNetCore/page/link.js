@@ -1,9 +1,10 @@
 // The stream of snapshots and updates: connects, notices silence, and connects again.
 
-import { send } from "./server.js";
+import { jsonOf, parse, reasonOf, send } from "./server.js";
 
 const shortestWait = 500;
 const longestWait = 8_000;
+const silent = "the dashboard does not answer";
 
 export class Link {
   #connection = null;
@@ -12,7 +13,7 @@ export class Link {
   #retry = 0;
   #patience = 5_000;
 
-  /** `handle` gets the name and the data of each server-sent event; `lost` is called when the connection is lost. */
+  /** `handle` gets the name and the data of each server-sent event; `lost` is called with the reason when the connection is lost. */
   constructor(handle, lost) {
     this.handle = handle;
     this.lost = lost;
@@ -35,14 +36,18 @@ export class Link {
     // The reader may take any time to enter the token.
     const onAsking = () => clearTimeout(this.#silence);
 
-    for await (const { name, data } of eventsOf(send("stream", { signal }, onAsking))) {
-      if (signal.aborted) return;
-      this.#wait = shortestWait;
-      this.#expect();
-      this.handle(name, JSON.parse(data));
-    }
+    try {
+      for await (const { name, data } of eventsOf(await send("stream", { signal }, onAsking))) {
+        if (signal.aborted) return;
+        this.#wait = shortestWait;
+        this.#expect();
+        this.handle(name, parse(data));
+      }
 
-    if (!signal.aborted) this.#again();
+      if (!signal.aborted) this.#again("the connection has ended");
+    } catch (error) {
+      if (!signal.aborted) this.#again(reasonOf(error));
+    }
   }
 
   /** The longest silence, in milliseconds, that is no loss of the connection. */
@@ -53,7 +58,7 @@ export class Link {
 
   #expect() {
     clearTimeout(this.#silence);
-    this.#silence = setTimeout(() => this.#again(), this.#patience);
+    this.#silence = setTimeout(() => this.#again(silent), this.#patience);
   }
 
   #close() {
@@ -62,9 +67,10 @@ export class Link {
     clearTimeout(this.#retry);
   }
 
-  #again() {
+  /** @param {string} reason */
+  #again(reason) {
     this.#close();
-    this.lost();
+    this.lost(reason);
     this.#retry = setTimeout(() => this.open(), this.#wait);
     this.#wait = Math.min(longestWait, this.#wait * 2);
   }
@@ -72,12 +78,13 @@ export class Link {
 
 /**
  * Reads server-sent events until the stream ends or breaks. EventSource would do that too, but it cannot send the token.
- * @param {Promise<Response>} responding
+ * @param {Response} response
  * @returns {AsyncGenerator<{ name: string, data: string }>}
  */
-async function* eventsOf(responding) {
-  const response = await responding.catch(() => null);
-  if (!response?.ok || !response.body) return;
+async function* eventsOf(response) {
+  // Any other response is a refusal, for which this throws the reason.
+  if (!response.headers.get("Content-Type")?.startsWith("text/event-stream")) await jsonOf(response);
+  if (!response.body || response.bodyUsed) return;
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
 

@@ -1,6 +1,7 @@
 // What an operator can do on the page of a member: make the serving member leave, or remove a member that is down.
 
-import { control, jsonOf, reasonOf } from "./server.js";
+import { askAgain } from "./polling.js";
+import { NoAnswer, control, jsonOf, reasonOf } from "./server.js";
 import { find, write } from "./words.js";
 
 /**
@@ -36,8 +37,9 @@ export class MemberActions {
   /**
    * @param {Member | undefined} member The member whose page is shown.
    * @param {{ allowsControl: boolean, hasLeft: boolean }} status The member that serves the page.
+   * @param {boolean} isConnected
    */
-  draw(member, status) {
+  draw(member, status, isConnected) {
     const { allowsControl, hasLeft } = status;
     this.#member = member;
     this.#status = status;
@@ -45,6 +47,7 @@ export class MemberActions {
     part("leave").hidden = !member?.isSelf || !allowsControl || hasLeft;
     part("lost").hidden = !isLost;
     part("remove").hidden = !allowsControl;
+    for (const id of ["leave", "leave-yes", "remove", "remove-yes"]) part(id).disabled = !isConnected;
     write(part("remove-command"), `swim remove ${member?.endpoint}`);
 
     const failed = this.#failure?.member;
@@ -86,8 +89,11 @@ export class MemberActions {
 
       // An agent exits when it has left, so its stream may end before it reports that.
       if (action === "leave") this.#status.hasLeft = true;
+      else askAgain();
     } catch (error) {
-      const text = `${nameOf(member)} could not ${action === "leave" ? "leave" : "be removed"}: ${reasonOf(error)}`;
+      const [done, refused] = action === "leave" ? ["has left", "could not leave"] : ["was removed", "could not be removed"];
+      const outcome = error instanceof NoAnswer ? `It is not known whether ${nameOf(member)} ${done}` : `${nameOf(member)} ${refused}`;
+      const text = `${outcome}: ${reasonOf(error)}`;
       this.#failure = { action, member, text };
     }
 

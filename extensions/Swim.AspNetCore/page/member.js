@@ -44,15 +44,15 @@ export class MemberPage {
   }
 
   /** Draws what is known; `status` is of the member that serves the page, and `now` is its time. */
-  draw(status, now) {
+  draw(status, isConnected, now) {
     if (!this.#endpoint) return;
     const member = this.members.at(this.#endpoint);
     write(find("member-title"), member?.name || this.#endpoint);
     write(find("member-address"), member?.name ? this.#endpoint : "");
     write(find("member-status"), wordOf(member?.status ?? "unknown", member));
     find("member-status").dataset.status = member?.status ?? "unknown";
-    write(find("member-changed"), member ? `since ${timeOfDay(member.changedAt)}, ${ago(now - member.time)}` : "not known here, or not any more");
-    this.#actions.draw(member, status);
+    write(find("member-changed"), sinceOf(member, now));
+    this.#actions.draw(member, status, isConnected);
     this.#drawTags(member);
     this.#drawWhy(now);
     this.#drawDetails(member, member?.isSelf ? status : null);
@@ -70,7 +70,7 @@ export class MemberPage {
     // The tag of a service stays, because it has the addresses.
     const others = tags.filter(([key, value]) => !isFeature(key, value) || value !== "on");
     fillTerms(find("member-tags"), [...features, ...others.map(([key, value]) => [key, value || "(empty)"])]);
-    find("member-untagged").hidden = tags.length > 0;
+    find("member-untagged").hidden = tags.length > 0 || !member || member.isMissed === true;
   }
 
   async #ask(isCurrent) {
@@ -176,6 +176,13 @@ export class MemberPage {
       ["Updates queued", own && count(own.updatesBacklog)],
     ]);
   }
+}
+
+/** Since when a member has its status. */
+function sinceOf(member, now) {
+  if (!member) return "not known here, or not any more";
+  if (member.isMissed) return "as other members report; this member has no record of it";
+  return `since ${timeOfDay(member.changedAt)}, ${ago(now - member.time)}`;
 }
 
 /** Whether the member knows what the others do. */

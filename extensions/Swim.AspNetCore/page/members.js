@@ -30,6 +30,7 @@ const chosenStatus = () => document.querySelector("input[name=status]:checked").
 
 export class Members {
   #all = new Map();
+  #missed = [];
   #rows = new Map();
   #tags = new Tags(() => this.#restart());
   #columns = [];
@@ -92,19 +93,28 @@ export class Members {
     this.#rows.clear();
     this.#tags.clear();
     this.put(members);
+    this.putMissed(this.#missed);
+  }
+
+  /** Replaces the members that only peers know. The serving member's own row for an address has priority. */
+  putMissed(members) {
+    this.forget(this.#missed.map(({ endpoint }) => endpoint).filter((endpoint) => this.at(endpoint)?.isMissed));
+    this.#missed = members.filter(({ endpoint }) => !this.#all.has(endpoint));
+    this.put(this.#missed);
   }
 
   /** Takes in members that changed. */
   put(members) {
     for (const member of members) {
       const said = Object.entries(member.tags)
+        .filter(([key]) => !key.startsWith("swim:"))
         .map(([key, value]) => `${key}=${value}`)
         .sort();
       const key = `${member.name ? sortKey(member.name) : "\uffff"} ${sortKey(member.endpoint)}`;
-      const text = [member.identity, member.name ?? "", ...said].join("\n").toLowerCase();
+      const text = [member.endpoint, member.name ?? "", ...said].join("\n").toLowerCase();
       this.#tags.count(this.#all.get(member.endpoint)?.tags ?? {}, -1);
       this.#tags.count(member.tags, 1);
-      this.#all.set(member.endpoint, { ...member, key, text, time: Date.parse(member.changedAt) });
+      this.#all.set(member.endpoint, { ...member, key, text, time: Date.parse(member.changedAt) || 0 });
     }
   }
 
@@ -148,8 +158,11 @@ export class Members {
     const words = find("filter").value.toLowerCase().split(/\s+/).filter((word) => word);
     const status = chosenStatus();
     const hasTag = this.#tags.matches;
+
+    // The table does not show the generation, so only a whole identity, as from a log, matches it.
+    const hasWord = (member, word) => member.text.includes(word) || member.identity === word;
     const matches = (member) =>
-      (!status || member.status === status) && hasTag(member) && words.every((word) => member.text.includes(word));
+      (!status || member.status === status) && hasTag(member) && words.every((word) => hasWord(member, word));
 
     const column = this.#column;
     const key = keys[column] ?? ((member) => sortKey(member.tags[column.slice("tag:".length)] ?? "\uffff"));
@@ -206,9 +219,9 @@ export class Members {
     row.draining.hidden = member.tags.draining !== "true" || member.status !== "alive";
     row.mark.hidden = !this.#marks.has(member.endpoint);
     write(row.mark, this.#marks.get(member.endpoint) ?? "");
-    row.time.dateTime = member.changedAt;
-    row.time.title = member.changedAt;
-    write(row.time, ago(now - member.time));
+    row.time.dateTime = member.changedAt ?? "";
+    row.time.title = member.changedAt ?? "";
+    write(row.time, member.isMissed ? "unknown" : ago(now - member.time));
     return row.element;
   }
 

@@ -1,14 +1,14 @@
 // The results of the actions on the pages of features, and the rows at which they stand.
 
-import { isBlank, styleOf } from "./cells.js";
+import { isBlank, styleOf, textOf } from "./cells.js";
 import { fillLines, make, oneLine, printable, timeOfDay } from "./words.js";
 
 /**
  * @typedef {import("./tables.js").Table} Table
  * @typedef {import("./tables.js").Row} Row
- * @typedef {{ page: string, table: string, row: string, action: string, argument: string, onlyReads: boolean }} Subject
+ * @typedef {{ page: string, table: string, row: string, action: string, argument: string }} Subject
  * @typedef {{ tone: string, text: string, lines?: string[], time?: number }} Outcome The time is missing while the action is pending.
- * @typedef {Subject & Outcome & { id: number, rowState?: string }} Result
+ * @typedef {Subject & Outcome & { id: number }} Result
  */
 
 /**
@@ -29,19 +29,7 @@ export const isPending = (result) => result.time === undefined;
  */
 export const isAt = (result, table, row) =>
   result.table === table.name &&
-  (isBlank(row[result.action]) ? keyOfRow(table, row) === result.row : String(row[result.action]) === result.argument);
-
-/**
- * What the row of a result says about its subject; undefined if there is no such row.
- * @param {Result} result
- * @param {Table[]} tables
- */
-function rowStateOf(result, tables) {
-  const table = tables.find(({ name }) => name === result.table);
-  const row = table?.rows.find((each) => isAt(result, table, each));
-  const telling = table?.columns.filter(({ kind }) => kind === "status" || kind === "detail");
-  return row && JSON.stringify(telling?.map(({ field }) => row[field]));
-}
+  (isBlank(row[result.action]) ? keyOfRow(table, row) === result.row : textOf(row[result.action]) === result.argument);
 
 export class Results {
   /** @type {Result[]} */
@@ -54,7 +42,7 @@ export class Results {
   }
 
   /**
-   * Adds a pending action, and returns the function that ends it. Both steps replace the earlier results of the row.
+   * Adds a pending action, and returns the function that ends it. A result stays until the reader closes it or repeats its action.
    * @param {Subject} subject
    * @param {string} text
    */
@@ -64,7 +52,10 @@ export class Results {
     /** @param {Outcome} outcome */
     const show = (outcome) => {
       const isOfRow = (/** @type {Result} */ other) => other.page === subject.page && other.table === subject.table && other.row === subject.row;
-      this.#drop((other) => other.id === id || (isOfRow(other) && !isPending(other)));
+
+      // A run and its cancellation end with the same sentence.
+      const isRepeated = (/** @type {Result} */ other) => other.action === subject.action || other.text === outcome.text;
+      this.#drop((other) => other.id === id || (isOfRow(other) && !isPending(other) && isRepeated(other)));
       this.#all.push({ ...subject, ...outcome, id });
     };
 
@@ -75,25 +66,6 @@ export class Results {
   /** @param {number} id */
   close(id) {
     this.#drop((result) => result.id === id);
-  }
-
-  /** @param {string | null} page A page that the reader leaves. Its pending actions stay. */
-  leave(page) {
-    this.#drop((result) => result.page === page && !isPending(result));
-  }
-
-  /**
-   * Drops each result whose row has changed since the first reading after the action, because the result might contradict that row.
-   * The answer of an action that only reads, such as a stack trace, stays until the reader closes it.
-   * @param {string} page
-   * @param {Table[]} tables
-   */
-  expire(page, tables) {
-    for (const result of this.of(page).filter((each) => !isPending(each) && !each.onlyReads)) {
-      const state = rowStateOf(result, tables);
-      result.rowState ??= state;
-      if (state !== result.rowState) this.close(result.id);
-    }
   }
 
   /** @param {(result: Result) => boolean} isDropped */

@@ -1,6 +1,6 @@
 // Draws one table of a feature's page.
 
-import { drawValue, isBlank } from "./cells.js";
+import { drawValue, isBlank, textOf } from "./cells.js";
 import { drawResult, isAt, isPending, keyOfRow } from "./results.js";
 import { count, fillLines, make, printable } from "./words.js";
 
@@ -9,7 +9,7 @@ import { count, fillLines, make, printable } from "./words.js";
  * @typedef {Record<string, any>} Row
  * @typedef {{ name: string, title: string, emptyText: string | null, columns: Column[], rows: Row[], omitted: number }} Table
  * @typedef {import("./results.js").Result} Result
- * @typedef {{ table: Table, hasTitle: boolean, showsAll: boolean, allowsControl: boolean, results: Result[] }} TableView
+ * @typedef {{ table: Table, hasTitle: boolean, showsAll: boolean, allowsControl: boolean, isConnected: boolean, results: Result[] }} TableView
  */
 
 const rowsAtFirst = 15;
@@ -93,10 +93,10 @@ function grid(view, rows) {
     const body = element.createTBody();
     const results = view.results.filter((result) => isAt(result, table, row));
     body.dataset.row = keyOfRow(table, row);
-    body.insertRow().append(...places.map((place) => cell(row[place.column.field], place, results)));
+    body.insertRow().append(...places.map((place) => cell(row[place.column.field], place, results, view.isConnected)));
 
     for (const { field, title } of details.filter((column) => !isBlank(row[column.field]))) {
-      const lines = `${row[field]}${row.isCut === true ? "…" : ""}`.split(/\r?\n/);
+      const lines = `${textOf(row[field])}${row.isCut === true ? "…" : ""}`.split(/\r?\n/);
       addWideCell(body, "detail", columns.length).append(make("span", "quiet", title), " ", fillLines(make("span"), lines));
     }
 
@@ -122,8 +122,9 @@ function addWideCell(body, className, columns) {
  * @param {any} value
  * @param {import("./cells.js").Place} place
  * @param {Result[]} results The results of the row.
+ * @param {boolean} isConnected
  */
-function cell(value, place, results) {
+function cell(value, place, results, isConnected) {
   const { kind, field, title } = place.column;
   const element = make("td", numberKinds.has(kind) ? "number" : "");
   element.dataset.kind = kind;
@@ -132,12 +133,12 @@ function cell(value, place, results) {
 
   if (kind === "action") {
     const button = make("button", "", title);
-    button.ariaLabel = printable(`${title}: ${value}`);
+    button.ariaLabel = printable(`${title}: ${textOf(value)}`);
     button.dataset.action = field;
-    button.dataset.argument = value;
+    button.dataset.argument = textOf(value);
 
     // A disabled button would lose the focus.
-    button.ariaDisabled = String(results.some((result) => result.action === field && isPending(result)));
+    button.ariaDisabled = String(!isConnected || results.some((result) => result.action === field && isPending(result)));
     element.append(button);
   } else {
     element.append(drawValue(value, place));

@@ -25,6 +25,16 @@ export class Tags {
       keep(this.#chosen);
       changed();
     });
+
+    const menu = find("columns").closest("details");
+    addEventListener("keydown", ({ key }) => {
+      if (key !== "Escape" || !menu.open) return;
+      if (menu.contains(document.activeElement)) menu.querySelector("summary").focus();
+      menu.open = false;
+    });
+    addEventListener("pointerdown", ({ target }) => {
+      if (!menu.contains(target)) menu.open = false;
+    });
   }
 
   /** Counts the tags of a member that appears, or with -1 of one that disappears. */

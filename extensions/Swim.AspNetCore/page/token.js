@@ -5,6 +5,7 @@ import { find, write } from "./words.js";
 const linkPrefix = "#token=";
 const storageKey = `swim-token:${location.pathname}`;
 const wrongToken = "That token is wrong.";
+const outdatedToken = "The dashboard does not accept the token that this tab had. An agent makes a new token each time it starts.";
 const dialog = /** @type {HTMLDialogElement} */ (find("token-dialog"));
 const field = /** @type {HTMLInputElement} */ (find("token"));
 const form = /** @type {HTMLFormElement} */ (find("token-form"));
@@ -12,10 +13,18 @@ const cancel = /** @type {HTMLButtonElement} */ (find("token-no"));
 
 let token = withStorage((storage) => storage.getItem(storageKey)) ?? "";
 
+// Whether the reader has just entered the token. Any other token comes from a link, or was right before.
+let isUntried = false;
+
 /** @type {((hasToken: boolean) => void)[]} */
 const waiting = [];
 
 export const currentToken = () => token;
+
+/** @param {string} accepted A token that the server has accepted. */
+export function confirmToken(accepted) {
+  if (accepted === token) isUntried = false;
+}
 
 /**
  * Drops the token that the server has refused, and asks for another. Requests that wait at the same time share one dialog.
@@ -24,7 +33,8 @@ export const currentToken = () => token;
  */
 export function askForToken(mayCancel) {
   if (!dialog.open) {
-    write(find("token-error"), token ? wrongToken : "");
+    const refusal = isUntried ? wrongToken : outdatedToken;
+    write(find("token-error"), token ? refusal : "");
     cancel.hidden = !mayCancel;
     keep("");
     dialog.showModal();
@@ -76,12 +86,15 @@ function readLink() {
   if (!location.hash.startsWith(linkPrefix)) return;
   const text = location.hash.slice(linkPrefix.length);
   history.replaceState(null, "", location.pathname + location.search);
+  isUntried = false;
   accept(text);
 }
 
 form.addEventListener("submit", (event) => {
   event.preventDefault();
-  accept(field.value.trim());
+  const text = field.value.trim();
+  isUntried = true;
+  accept(/https?:\/\/\S*#token=(\S+)/.exec(text)?.[1] ?? text);
 });
 cancel.addEventListener("click", finish);
 dialog.addEventListener("cancel", finish);

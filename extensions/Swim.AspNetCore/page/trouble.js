@@ -11,10 +11,7 @@ const calmKinds = new Set(["no-seeds"]);
 // Where a check calls the lack of seeds a mistake, the calm hint would only repeat it.
 const isAboutSeeds = (hint) => hint.kind === "check-failed" && /^no-(seeds|settings):/.test(hint.text);
 
-// Hints that say nothing new while a member cannot talk to the others.
-export const symptomKinds = new Set(["job-waits", "no-owner"]);
-
-/** The hints that explain why features are in trouble, about this member and about others. */
+/** The hints that say why members cannot talk to each other, about this member and about others. */
 export const causesOf = (status) => [...status.hints.filter((hint) => hint.isCause), ...status.hintsAboutOthers];
 
 const headlines = {
@@ -45,13 +42,15 @@ export class Trouble {
     const [down, suspect] = ["down", "suspect"].map((name) => this.#drawSilent(name));
 
     for (const name of ["alive", "suspect", "down", "left"]) {
-      write(find(`count-${name}`), count(status[name]));
-      find(`tile-${name}`).classList.toggle("lit", name in headlines && status[name] > 0);
+      const total = status[name] + this.members.othersThatAre(name).filter((member) => member.isMissed).length;
+      write(find(`count-${name}`), count(total));
+      find(`tile-${name}`).classList.toggle("lit", name in headlines && total > 0);
     }
 
     // A member that was down before this one heard of it has a row, and no event.
     const last = suspect.length ? now : Math.max(Date.parse(status.lastTroubleAt) || 0, down[0]?.time ?? 0, this.#hintedAt);
-    write(find("last-trouble"), last ? ago(now - last) : "none seen");
+    write(find("last-trouble"), last ? ago(now - last) : down.length ? "time unknown" : "none seen");
+    write(find("watched"), last || !status.startedAt ? "" : `This member started ${ago(Math.max(1_000, now - Date.parse(status.startedAt)))}`);
   }
 
   #title(endpoints) {

@@ -17,9 +17,14 @@ const kinds = {
   "link-restored": ["link restored", "alive"],
 };
 
+const kindsOfLeave = {
+  "member-down": ["left", "left"],
+  "defunct": ["left", "left"],
+  "idle": ["alone", "own"],
+};
+
 /** The word for an event, and the tone that goes with it. A member that left is not one that crashed. */
-export const kindOf = ({ kind, cause }) =>
-  kind === "member-down" && cause === "leave" ? ["left", "left"] : (kinds[kind] ?? [kind, "own"]);
+export const kindOf = ({ kind, cause }) => (cause === "leave" && kindsOfLeave[kind]) || (kinds[kind] ?? [kind, "own"]);
 
 const causes = {
   "probe": "no answer to a probe",
