@@ -96,13 +96,60 @@ public sealed class AffinityEndTests : IAsyncDisposable
         Assert.Contains(TokenOf(staying), await NegotiateAsync(stopping));
     }
 
-    [Fact]
-    public async Task A_stopping_instance_without_another_takes_a_negotiation()
+    [Theory]
+    [InlineData("POST", Negotiation)]
+    [InlineData("GET", "/hub")]
+    public async Task R29_8_A_stopping_instance_without_another_refuses_a_new_connection(
+        string method,
+        string path
+    )
     {
         var only = await _shards.StartAsync(forwards: false);
         only.App.Lifetime.StopApplication();
 
-        Assert.Contains(TokenOf(only), await NegotiateAsync(only));
+        using var response = await SendAsync(new(method), only, path, ("Origin", Origin));
+
+        AssertRefused(response);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task R29_8_A_stopping_instance_whose_member_has_left_refuses_a_negotiation(
+        bool afterMiddleware
+    )
+    {
+        var (_, stopping) = await StartPairAsync(swim =>
+            swim.AddInstanceAffinity(options => options.ForwardAfterMiddleware = afterMiddleware)
+        );
+        stopping.App.Lifetime.StopApplication();
+        await stopping.Cluster.LeaveAsync(Deadline.Token);
+        var directory = stopping.Services.GetRequiredService<Yarp.InstanceDirectory>();
+        await Deadline.UntilAsync(() => directory.FindSuccessor() is null, () => "the member has left");
+
+        using var response = await SendAsync(HttpMethod.Post, stopping, Negotiation, ("Origin", Origin));
+
+        AssertRefused(response);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task R29_8_A_negotiation_that_a_stopping_home_refuses_runs_at_the_first_instance(
+        bool afterMiddleware
+    )
+    {
+        var (home, entry) = await StartPairAsync(swim =>
+            swim.AddInstanceAffinity(options => options.ForwardAfterMiddleware = afterMiddleware)
+        );
+        var cookie = ("Cookie", $"swim-circuit={TokenOf(home)}");
+        home.App.Lifetime.StopApplication();
+
+        Assert.Contains(TokenOf(entry), await NegotiateAsync(entry, cookie));
+
+        entry.App.Lifetime.StopApplication();
+        using var response = await SendAsync(HttpMethod.Post, entry, Negotiation, cookie, ("Origin", Origin));
+        AssertRefused(response);
     }
 
     [Theory]

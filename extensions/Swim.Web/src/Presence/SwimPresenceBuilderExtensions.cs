@@ -66,7 +66,7 @@ public static class SwimPresenceBuilderExtensions
         builder.AddExtension((provider, _) => provider.GetRequiredService<ClusterPresence>());
         builder.AddDashboardPage<PresencePage>();
         services.Configure<HubOptions>(options => options.AddFilter(new PresenceHubFilter()));
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubStopGate>());
         services.AddScoped(_ => new SwimCircuitPresence());
         services.AddScoped<CircuitHandler, SwimCircuitPresence.Handler>();
     }

@@ -73,6 +73,7 @@ public static class SwimSignalRBuilderExtensions
         services.Replace(ServiceDescriptor.Singleton(provider => CreateBackplane(provider, cluster)));
         services.AddExtension(cluster, (provider, _) => provider.GetRequiredService<HubBackplane>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubGate>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, HubStopGate>());
         HubBridge.RememberManagers(services);
         OwnHubManagers.Remember(services);
         services.Replace(

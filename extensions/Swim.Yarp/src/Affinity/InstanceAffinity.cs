@@ -33,7 +33,7 @@ internal sealed class InstanceAffinity(
     /// <summary>What this instance puts before the token of a connection.</summary>
     public string ConnectionPrefix => $"{IdPrefix}{own.Text}.";
 
-    private bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
+    public bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
 
     private string SessionCookie => field ??= _sessions!.Cookie.Name + SessionSuffix;
 

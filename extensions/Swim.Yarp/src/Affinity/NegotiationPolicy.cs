@@ -47,11 +47,22 @@ internal sealed class NegotiationPolicy(IServiceProvider services) : MatcherPoli
 
     private async Task NegotiateAsync(HttpContext context, Endpoint endpoint)
     {
+        // The first instance has not heard of the stop yet. It negotiates itself then, because a page that is loading does not try again.
+        if (Affinity.IsStopping && context.Features.Get<Hop>() is { } hop)
+        {
+            await Hop.RefuseAsync(context.Response, hop, Refusal.NotOwner).ConfigureAwait(false);
+            return;
+        }
+
         var written = await NegotiationAnswer
             .CaptureAsync(context, () => endpoint.RequestDelegate!(context))
             .ConfigureAwait(false);
 
-        if (endpoint.Metadata.GetMetadata<HubMetadata>()?.HubType.FullName == BlazorHub)
+        // The browser's other tabs may have circuits at the instance that the cookie names now.
+        if (
+            !Affinity.IsStopping
+            && endpoint.Metadata.GetMetadata<HubMetadata>()?.HubType.FullName == BlazorHub
+        )
         {
             Affinity.ClaimCircuit(context);
         }

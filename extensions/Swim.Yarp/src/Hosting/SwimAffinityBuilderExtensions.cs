@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Swim.Host;
+using Swim.Web.SignalR;
 using Swim.Yarp;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -33,6 +34,7 @@ public static class SwimAffinityBuilderExtensions
         LocalSessions.AddTo(services);
         services.AddSingleton<InstanceToken>();
         services.AddSingleton<InstanceAffinity>();
+        services.AddSingleton<MatcherPolicy, HubStopGate>();
         services.AddSingleton<MatcherPolicy, EarlySendPolicy>();
         services.AddSingleton<MatcherPolicy, NegotiationPolicy>();
         services.AddSingleton<MatcherPolicy, HomePolicy>();

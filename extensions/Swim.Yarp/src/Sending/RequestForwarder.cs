@@ -119,7 +119,10 @@ internal sealed class RequestForwarder(
 
             ResetResponse(context);
 
-            if (request.Body?.TryRewind() == false)
+            // This instance refuses a negotiation only while it stops, so another attempt would be refused too.
+            var isRefusedHere = target == Self && IsRefusedNegotiation(destination, obstacle);
+
+            if (isRefusedHere || request.Body?.TryRewind() == false)
             {
                 await waits.GiveUpAsync(context, retries, obstacle).ConfigureAwait(false);
                 return true;
@@ -155,6 +158,10 @@ internal sealed class RequestForwarder(
                 InnerException: not IOException
             };
 
+    /// <summary>R29.8: whether a home has refused the request because it is stopping. The refusal of an owner names a key.</summary>
+    private static bool IsRefusedNegotiation(Destination destination, Obstacle obstacle) =>
+        destination is Destination.Home && obstacle is { Reason: RetryReason.NotOwner, Key: null };
+
     private NodeIdentity? Resolve(Destination destination, OwnershipMap? map) =>
         destination switch
         {
@@ -164,7 +171,7 @@ internal sealed class RequestForwarder(
 
     /// <summary>
     /// Returns the destination for the next attempt. The middleware of a refusing instance may have found another key than routing did here, and a client's
-    /// token may name an instance of another application.
+    /// token may name an instance of another application, or an instance that is stopping and refuses a negotiation.
     /// </summary>
     private Destination Correct(Destination destination, Obstacle obstacle) =>
         (destination, obstacle) switch
@@ -174,6 +181,10 @@ internal sealed class RequestForwarder(
                 Retries = destination.Retries,
             },
             (Destination.Home home, { IsOtherApplication: true }) => home with { Instance = Self },
+            (Destination.Home home, _) when IsRefusedNegotiation(home, obstacle) => home with
+            {
+                Instance = Self,
+            },
             _ => destination,
         };
 

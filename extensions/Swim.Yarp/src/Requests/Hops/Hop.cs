@@ -13,7 +13,7 @@ internal enum Refusal
     /// <summary>The ticket is not of this process or has expired, or the signature is wrong.</summary>
     Ticket,
 
-    /// <summary>The instance does not own the key, as far as it knows.</summary>
+    /// <summary>The instance does not own the key, as far as it knows, or it is stopping and takes no negotiation.</summary>
     NotOwner,
 }
 
