@@ -71,6 +71,9 @@ internal sealed class Diagnosis : Feature
             case Finding.Notice { Source.Port: not 0 } notice:
                 Joining.HandleNotice(notice.Content, notice.Source);
                 break;
+            case Finding.DownMemberRefused refused:
+                Evidence.Note(EvidenceKind.OwnConnectionRefused, Self, refused.Member);
+                break;
             // Seeds and Down members are asked without end, and would fill the log.
             case Finding.SocketFault fault
                 when _member.Snapshot.TryGetMember(fault.Member, out var record) && record.IsActive:

@@ -158,7 +158,7 @@ internal sealed record Trouble(SwimCause Cause, string Text)
             { IsRefusing: true } =>
                 $"{member} crashed: it stopped answering at {began}, and its machine refused a connection, so most likely the machine is up and the process has exited. Check its last log entries.{together}",
             _ =>
-                $"{member} crashed, or its machine or network did: it stopped answering all others at {began}, and has not been heard from since.{together}{doubt} Check its machine and its last log entries.",
+                $"{member} crashed, or its machine or network did: it stopped answering all others at {began}, and has not been heard from since. No closed port was seen, so its process may also be paused.{together}{doubt} Check its machine and its last log entries.",
         };
         return new(SwimCause.Crashed, text);
     }

@@ -17,6 +17,7 @@ internal sealed class CrashWatch(HostedMember member, PortChecks ports) : Featur
 
     private readonly Queue<(NodeIdentity Target, long BeganAt)> _failed = [];
     private readonly Dictionary<NodeIdentity, Inquiry> _inquiries = [];
+    private int _dials;
 
     /// <summary>Whether the member detects crashes by closed ports. That needs streams, because a closed UDP port alone proves too little.</summary>
     public bool IsOn =>
@@ -33,6 +34,23 @@ internal sealed class CrashWatch(HostedMember member, PortChecks ports) : Featur
         {
             _failed.Enqueue((probe.Target, member.Telemetry.ProbeBeganAt));
             DueAt = 0;
+        }
+    }
+
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
+    {
+        if (
+            occurred
+                is {
+                    Kind: SwimEventKind.MemberDown,
+                    Cause: ChangeCause.Gossip,
+                    HasAfter: true,
+                    After.HasLeft: false
+                }
+            && IsOn
+        )
+        {
+            DialDown(occurred.Identity);
         }
     }
 
@@ -68,6 +86,30 @@ internal sealed class CrashWatch(HostedMember member, PortChecks ports) : Featur
         {
             Advance(target, inquiry);
         }
+    }
+
+    /// <summary>
+    /// R14.13: connects once to a member that others have declared Down, because their news does not say why. The result is only evidence. The UDP
+    /// port is not checked, because that would use up the ICMP errors that the checks for a decision need.
+    /// </summary>
+    private void DialDown(NodeIdentity target)
+    {
+        if (_dials >= MaxInquiries || !member.Networks.Allows(target))
+        {
+            return;
+        }
+
+        _dials++;
+        var timeout = StreamSettings.ConnectTimeoutOn(OperatingSystem.IsWindows());
+        member.Begin(new CheckTcpPort(target.EndPoint, timeout), (end, _) =>
+        {
+            _dials--;
+
+            if (end == DialEnd.Refused)
+            {
+                member.Notice(new Finding.DownMemberRefused(target));
+            }
+        });
     }
 
     private Inquiry? InquiryInto(NodeIdentity target)

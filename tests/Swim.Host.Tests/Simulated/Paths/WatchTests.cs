@@ -46,6 +46,37 @@ public sealed class WatchTests : PathTest
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void R14_13_A_member_that_only_hears_of_a_Down_tells_a_crash_from_a_pause(bool crashes)
+    {
+        var all = Cluster.Form(12);
+
+        if (crashes)
+        {
+            all[^1].Crash();
+        }
+        else
+        {
+            all[^1].Process.Pause(600);
+        }
+
+        Cluster.Within(60, () => all[..^1].All(one => one.Process.Context.Snapshot!.Members.Count == 10));
+        Cluster.Run(1);
+
+        var evidence = all[..^1].Select(one => one.Parts.Diagnosis.Evidence.Read()).ToList();
+        var expected = crashes ? "the process has exited" : "may also be paused";
+        Assert.Contains(evidence, own => own.Any(piece => piece.Kind == EvidenceKind.ToldDown));
+        Assert.All(evidence, own =>
+            Assert.Contains(
+                expected,
+                SwimExplanation.Of(all[^1].EndPoint, own).Summary,
+                StringComparison.Ordinal
+            )
+        );
+    }
+
     [Fact]
     public void R14_13_Neighbours_that_crash_together_are_found_one_after_the_other()
     {
