@@ -9,7 +9,7 @@ public sealed class ArchitectureTests
         ["Swim.CSharp"] = ["Swim.Core"],
         ["Swim.Foca"] = ["Swim.CSharp", "Swim.Core"],
         ["Swim.Host"] = ["Swim.CSharp", "Swim.Core"],
-        ["Swim.AspNetCore"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
+        ["Swim.AspNetCore"] = ["Swim.Partitioning", "Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Aspire"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],
         ["Swim.Aspire.Hosting"] = [],
         ["Swim.Caching"] = ["Swim.Host", "Swim.CSharp", "Swim.Core"],

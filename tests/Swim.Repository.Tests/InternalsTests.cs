@@ -27,6 +27,7 @@ public sealed class InternalsTests
         "Swim.Host -> Swim.Web",
         "Swim.Host -> Swim.Yarp",
         "Swim.Host -> swim",
+        "Swim.Partitioning -> Swim.AspNetCore",
         "Swim.Simulation -> swim",
     ];
 

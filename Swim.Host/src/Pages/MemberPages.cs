@@ -35,6 +35,7 @@ internal sealed class MemberPages
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<string, ServedPage> _pages = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, RelayedPage> _relayed = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, ServedPage> _fallbacks = new(StringComparer.Ordinal);
     private readonly ISwimCluster _cluster;
     private readonly PageCalls _calls;
     private readonly TimeProvider _clock;
@@ -93,6 +94,15 @@ internal sealed class MemberPages
         }
     }
 
+    /// <summary>Adds, once, a page that this member shows only while no running member has a page of that name. The page is not announced.</summary>
+    public void AddFallback<TPage>(string name)
+        where TPage : IDashboardPage, new() =>
+        _fallbacks.GetOrAdd(name, _ => new ServedPage(new TPage(), _cluster, _calls, _clock));
+
+    /// <summary>Returns the reports of all members for a page that this member has, as its next reader would get them.</summary>
+    public Task<IReadOnlyList<PageReport>> ReportsAsync(string name, CancellationToken stop) =>
+        _pages[name].ReportsAsync(stop);
+
     public IDashboardPage? Find(string name) => _pages.GetValueOrDefault(name)?.Page;
 
     /// <summary>Lets other members ask for the message counts of this one.</summary>
@@ -120,7 +130,7 @@ internal sealed class MemberPages
 
         if (FindRelayed(name) is not { } relayed)
         {
-            return PageDocument.Unused(name);
+            return await ReadAbsentAsync(name, query, stop).ConfigureAwait(false);
         }
 
         var page = JsonObject.Create(await relayed.ReadAsync(query, stop).ConfigureAwait(false))!;
@@ -212,6 +222,19 @@ internal sealed class MemberPages
         }
     }
 
+    /// <summary>Reads a page that no running member has. If its members are down, the feature is out of service rather than unused.</summary>
+    private async Task<JsonObject> ReadAbsentAsync(string name, PageQuery query, CancellationToken stop)
+    {
+        var page = _fallbacks.TryGetValue(name, out var fallback)
+            ? await fallback.ReadAsync(query, mayControl: false, stop).ConfigureAwait(false)
+            : PageDocument.Unused(name);
+        var snapshot = _cluster.Snapshot;
+        var down = _calls.SilentMembers[name].Select(member => PageMember.Of(snapshot, member));
+        return down.Order(PageOrder.OfMembers).ToList() is [_, ..] members
+            ? PageDocument.Absent(page, members)
+            : page;
+    }
+
     private ServedPage Keep(IDashboardPage page) =>
         _pages[page.Name] = new ServedPage(page, _cluster, _calls, _clock) { IsInsider = _isInsider };
 
@@ -275,7 +298,8 @@ internal sealed class MemberPages
     private async Task<JsonElement> BuildListAsync(PageQuery query)
     {
         var names = _pages
-            .Keys.Union(_calls.Names.Where(IsName))
+            .Keys.Union(_fallbacks.Keys)
+            .Union(_calls.Names.Concat(_calls.SilentMembers.Select(page => page.Key)).Where(IsName))
             .OrderBy(name => (uint)Array.IndexOf(Order, name))
             .ThenBy(name => name, StringComparer.Ordinal)
             .Take(MaxPages)

@@ -43,6 +43,23 @@ internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
         }
     }
 
+    /// <summary>The members that are down without having left or been removed, by the names of the pages that they had.</summary>
+    public ILookup<string, NodeIdentity> SilentMembers
+    {
+        get
+        {
+            var snapshot = cluster.Snapshot;
+            var offers =
+                from member in snapshot.MembershipState
+                where messenger is not null && !member.IsActive
+                where snapshot.StandingOf(member.Identity) == Standing.Silent
+                from name in snapshot.GetMetadata(member.Identity).Offer.Subscriptions.Keys
+                where name.StartsWith(Prefix, StringComparison.Ordinal)
+                select (Page: name[Prefix.Length..], member.Identity);
+            return offers.ToLookup(one => one.Page, one => one.Identity);
+        }
+    }
+
     /// <summary>Announces a page, and answers the calls for it until the member ends.</summary>
     public void Serve(string page, IMessageHandler handler)
     {

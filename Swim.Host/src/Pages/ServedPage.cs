@@ -66,6 +66,9 @@ internal sealed class ServedPage : IMessageHandler
         }
     }
 
+    public async Task<IReadOnlyList<PageReport>> ReportsAsync(CancellationToken stop) =>
+        (await _reports.GetAsync(stop).ConfigureAwait(false)).Reports;
+
     public async Task<JsonObject> ActAsync(string action, string argument, CancellationToken stop) =>
         PageDocument.Of(await Page.ActAsync(action, argument, stop).ConfigureAwait(false));
 

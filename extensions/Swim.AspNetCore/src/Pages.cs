@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Swim.Host;
+using Swim.Partitioning;
 
 namespace Swim.AspNetCore;
 
@@ -8,8 +9,7 @@ internal static class Pages
 {
     public static async Task ListAsync(HttpContext context, ISwimCluster cluster)
     {
-        var list = await cluster
-            .GetPages()
+        var list = await PagesOf(cluster)
             .ListAsync(IsBrief(context), context.RequestAborted)
             .ConfigureAwait(false);
         await Answer
@@ -39,8 +39,7 @@ internal static class Pages
     private static async Task AnswerAsync(HttpContext context, ISwimCluster cluster, bool mayControl)
     {
         var lookUp = context.Request.Query["find"].ToString() is { Length: > 0 } text ? text : null;
-        var page = await cluster
-            .GetPages()
+        var page = await PagesOf(cluster)
             .ReadAsync(
                 (string)context.Request.RouteValues["name"]!,
                 new(lookUp, IsBrief(context)),
@@ -51,6 +50,14 @@ internal static class Pages
         await Answer
             .JsonAsync(context, StatusCodes.Status200OK, page, PageJson.Default.JsonObject)
             .ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the pages of a member. The runs of jobs outlast their members, so every dashboard can show them.</summary>
+    private static MemberPages PagesOf(ISwimCluster cluster)
+    {
+        var pages = cluster.GetPages();
+        pages.AddFallback<AbsentJobsPage>(JobsPage.PageName);
+        return pages;
     }
 
     private static bool IsBrief(HttpContext context) => context.Request.Query["brief"] == "true";

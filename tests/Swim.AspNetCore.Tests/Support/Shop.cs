@@ -91,6 +91,9 @@ internal sealed class Shop : IAsyncDisposable
         await Bare.Messenger.SendAsync(target, CacheTopic, new byte[] { 0xff }, Deadline.Token);
     }
 
+    /// <summary>Ends an instance without a stop. Its member still leaves, unless <c>LeaveOnDispose</c> is off.</summary>
+    public Task CrashAsync(int instance) => _hosts[instance].AbandonAsync();
+
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_dashboards.Select(dashboard => dashboard.DisposeAsync().AsTask()));

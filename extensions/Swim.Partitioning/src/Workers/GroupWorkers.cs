@@ -26,6 +26,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
     // How long a key that has no worker stays without one. It is zero unless the group is to move.
     private TimeSpan _restTime;
     private volatile ImmutableHashSet<Run> _runs = [];
+    private volatile IReadOnlySet<string> _finished = ImmutableHashSet<string>.Empty;
 
     public int Running => _runs.Count;
 
@@ -51,8 +52,8 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
             note.Failures >= Options.HandOverAfterFailures && _workers[note.Key].Run is null
         );
 
-    /// <summary>The number of workers that have returned.</summary>
-    public int Finished { get; private set; }
+    /// <summary>The keys whose workers have returned, as of the last step. Any thread may read the set, because a step replaces it.</summary>
+    public IReadOnlySet<string> Finished => _finished;
 
     private AwakeTime Now => world.Effects.AwakeNow;
 
@@ -92,7 +93,7 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
         // With few keys, most groups are empty, and each change of a group's lease takes a step.
         if (keys.Count == 0 && _workers.Count == 0)
         {
-            (Stuck, Failing, Finished) = ([], [], 0);
+            (Stuck, Failing, _finished) = ([], [], ImmutableHashSet<string>.Empty);
             return AwakeTime.Never;
         }
 
@@ -128,7 +129,10 @@ internal sealed class GroupWorkers(WorkerWorld world, Lease lease, Action ended)
             where worker.Failures > 0 && !IsStuck(worker)
             select new KeyNote(worker.Key, KeyNote.Failing, worker.Failures, worker.Error),
         ];
-        Finished = _workers.Values.Count(worker => worker.HasReturned);
+        _finished = _workers
+            .Values.Where(worker => worker.HasReturned)
+            .Select(worker => worker.Key)
+            .ToHashSet();
         return dueAt;
     }
 

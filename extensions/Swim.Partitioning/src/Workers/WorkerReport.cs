@@ -12,6 +12,9 @@ internal sealed record KeyNote(string Key, string Status, int Failures, string? 
     public const string Stuck = "stuck";
 }
 
+/// <summary>A key of the workers with that name.</summary>
+internal sealed record WorkerKey(string Name, string Key);
+
 /// <summary>What one member tells the dashboard about one kind of workers. Its size does not depend on the number of keys.</summary>
 /// <param name="Name">The name of the workers.</param>
 /// <param name="Keys">The number of keys that the member has read.</param>
@@ -52,7 +55,7 @@ internal sealed record WorkerReport(
             groups.Where(group => group.IsHeld).Sum(group => group.Keys.Count),
             groups.Sum(group => group.Workers.Running),
             groups.Sum(group => group.Workers.Stuck.Length + group.Workers.Failing.Length),
-            groups.Sum(group => group.Workers.Finished),
+            groups.Sum(group => group.Workers.Finished.Count),
             [.. notes.Take(MaxNotes)],
             trouble
         );
@@ -65,4 +68,5 @@ internal sealed record WorkerReport(
     RespectRequiredConstructorParameters = true
 )]
 [JsonSerializable(typeof(WorkerReport[]))]
+[JsonSerializable(typeof(WorkerKey[]))]
 internal sealed partial class WorkerJson : JsonSerializerContext;

@@ -72,6 +72,10 @@ internal sealed class WorkerRunner : LeasedExtension
             ? lease.LastHolder
             : null;
 
+    /// <summary>Whether the worker of a key has returned at this member. Any thread may call it.</summary>
+    public bool HasFinished(string key) =>
+        _groups.ElementAtOrDefault(KeyList.GroupOf(key))?.Workers.Finished.Contains(key) == true;
+
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {
         if (!_isOpen && Stage == StopStage.NotStopping)

@@ -5,19 +5,20 @@ using Swim.Host;
 
 namespace Swim.Partitioning;
 
-/// <summary>The dashboard page of keyed workers. Members report only counts and their first failures, and the holder of a key is read from its lease.</summary>
-internal sealed class WorkersPage : IDashboardPage
+/// <summary>The dashboard page of keyed workers. Members report only counts and their first failures, and the holder of a key is read from its lease. That holder is asked whether a listed key has finished.</summary>
+internal sealed class WorkersPage(IMemberContext member) : IDashboardPage
 {
     public const string PageName = "workers";
     public const int MaxRows = 50;
 
     private const int MaxTroubles = 10;
+    private const string Held = "held";
     private const string Unassigned = "unassigned";
 
     private static readonly Dictionary<string, PageTone> Tones = new()
     {
         ["ok"] = PageTone.Good,
-        ["held"] = PageTone.Good,
+        [Held] = PageTone.Good,
         [Unassigned] = PageTone.Warning,
         ["unreachable"] = PageTone.Warning,
         ["degraded"] = PageTone.Warning,
@@ -59,7 +60,7 @@ internal sealed class WorkersPage : IDashboardPage
     /// <summary>The number of kinds of workers at this member.</summary>
     public int Kinds => _runners.Count;
 
-    public static WorkersPage Of(IMemberContext member) => member.GetOrAdd(_ => new WorkersPage());
+    public static WorkersPage Of(IMemberContext member) => member.GetOrAdd(_ => new WorkersPage(member));
 
     /// <summary>Adds workers to the page of their member.</summary>
     public static void List(IMemberContext member, WorkerRunner runner)
@@ -78,7 +79,7 @@ internal sealed class WorkersPage : IDashboardPage
             WorkerJson.Default.WorkerReportArray
         );
 
-    public ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken)
+    public async ValueTask<PageContent?> ReadAsync(PageRequest request, CancellationToken cancellationToken)
     {
         List<Share> shares =
         [
@@ -88,24 +89,31 @@ internal sealed class WorkersPage : IDashboardPage
                 .ThenBy(share => share.Member, PageOrder.OfMembers),
         ];
         var kinds = shares.GroupBy(share => share.Report.Name).ToList();
-        var keys = KeysOf(shares, request);
+        var keys = await KeysOfAsync(shares, request, cancellationToken).ConfigureAwait(false);
         PageTable[] counts =
         [
             Totals.ToTable("workers", "Workers", kinds),
             Members.ToTable("members", "Workers by member", shares),
         ];
 
-        return new(
-            new PageContent(
-                "Workers",
-                string.IsNullOrEmpty(request.LookUp) ? [.. counts, keys] : [keys, .. counts]
-            )
-            {
-                LookUpLabel = "Part of a key",
-                Troubles = [.. kinds.SelectMany(TroublesOf)],
-            }
-        );
+        return new PageContent(
+            "Workers",
+            string.IsNullOrEmpty(request.LookUp) ? [.. counts, keys] : [keys, .. counts]
+        )
+        {
+            LookUpLabel = "Part of a key",
+            Troubles = [.. kinds.SelectMany(TroublesOf)],
+        };
     }
+
+    public Task<PageActionResult> ActAsync(
+        string action,
+        string argument,
+        CancellationToken cancellationToken
+    ) =>
+        action == FinishedKeys.Action
+            ? Task.FromResult(FinishedKeys.Answer(argument, HasFinished))
+            : throw new ArgumentException($"The page {Name} has no actions.");
 
     private static IEnumerable<Share> SharesIn(PageReport report) =>
         from own in report.Read(WorkerJson.Default.WorkerReportArray) ?? []
@@ -174,7 +182,7 @@ internal sealed class WorkersPage : IDashboardPage
     /// <summary>
     /// Builds the table of keys. An exact match comes first, because <c>tenant-1</c> is part of many other keys. The keys with a problem follow.
     /// </summary>
-    private PageTable KeysOf(List<Share> shares, PageRequest request)
+    private async Task<PageTable> KeysOfAsync(List<Share> shares, PageRequest request, CancellationToken stop)
     {
         var text = request.LookUp ?? "";
         List<KeyRow> noted =
@@ -198,6 +206,10 @@ internal sealed class WorkersPage : IDashboardPage
             .OrderBy(row => row.Key != text)
             .Take(MaxRows)
             .ToList();
+        var finished = await FindFinishedAsync(rows, shares, request.Snapshot, stop).ConfigureAwait(false);
+        rows = rows.ConvertAll(row =>
+            finished.Contains(new(row.Name, row.Key)) ? row with { State = "finished" } : row
+        );
         var emptyText = text.Length > 0 ? "No key has this text." : "There are no keys.";
 
         return Keys.ToTable("keys", "Keys", rows, emptyText) with
@@ -214,10 +226,40 @@ internal sealed class WorkersPage : IDashboardPage
                 : null;
             var status =
                 holder is null ? Unassigned
-                : shares.Exists(share => share.Member.EndPoint.Equals(holder.EndPoint)) ? "held"
+                : shares.Exists(share => share.Member.EndPoint.Equals(holder.EndPoint)) ? Held
                 : "unreachable";
             return new(runner.Report.Name, key, holder, status, null);
         }
+    }
+
+    private bool HasFinished(WorkerKey key) =>
+        _runners.Exists(runner => runner.Report.Name == key.Name && runner.HasFinished(key.Key));
+
+    /// <summary>Returns the keys of the rows whose workers have returned. Only the members that report such workers are asked.</summary>
+    private async Task<HashSet<WorkerKey>> FindFinishedAsync(
+        List<KeyRow> rows,
+        List<Share> shares,
+        SwimSnapshot<NodeIdentity> snapshot,
+        CancellationToken stop
+    )
+    {
+        var keys = rows.Where(row => row.State == Held)
+            .ToLookup(row => row.Member!.EndPoint, row => new WorkerKey(row.Name, row.Key));
+        var holders = shares
+            .Where(share => share.Report.Finished > 0)
+            .Select(share => share.Member.EndPoint)
+            .ToHashSet();
+        var asking =
+            from other in snapshot.Members
+            let address = other.Identity.EndPoint
+            where member.Cluster is not null && holders.Contains(address) && keys.Contains(address)
+            select FinishedKeys.AskAsync(member.Cluster!, other.Identity, [.. keys[address]], stop);
+        var answers = await Task.WhenAll(asking).ConfigureAwait(false);
+        return
+        [
+            .. keys[snapshot.Identity.EndPoint].Where(HasFinished),
+            .. answers.SelectMany(answer => answer),
+        ];
     }
 
     private sealed record Share(PageMember Member, WorkerReport Report);

@@ -87,7 +87,7 @@ internal sealed class JobStatus(
             return (Running is null ? "absent" : "running", null);
         }
 
-        if (Holder is null && reports.Waits is { } waits)
+        if (Running is null && reports.Blockage is { } waits)
         {
             return ("blocked", report.IsLeader ? AsLeader(waits) : waits);
         }

@@ -58,7 +58,7 @@ internal static class JobTables
             row.Job.Running is not null || row.Status == "overdue" ? row.Job.Name : null
         )
         .Column(new(JobsPage.TraceAction, "Stack trace", PageColumnKind.Action) { OnlyReads = true }, row =>
-            row.LastFailure is null ? null : row.Job.Name
+            row.LastFailure is null || row.Job.Report is null ? null : row.Job.Name
         )
         .Detail("lastError", "Last error", row => row.LastFailure?.Error)
         .Hidden("lastErrorAt", row => row.LastFailure?.StartedAt);
@@ -135,7 +135,8 @@ internal static class JobTables
 
     private static JobRow RowOf(JudgedJob judged, PageRequest request)
     {
-        var next = NextRunOf(judged.Job.Report, request.Now);
+        // No scheduled run begins while no member may take the job, or while its last run still lasts.
+        var next = judged.Status is "blocked" or "overdue" ? null : NextRunOf(judged.Job.Report, request.Now);
         var runs = ClusterJob.AsSeenIn(request.Snapshot, JobState.Read(judged.Job.State.Span)?.Runs ?? []);
         return new(judged.Job, judged.Status, runs, next?.ToUniversalTime());
     }

@@ -63,8 +63,29 @@ internal sealed class JobsPage : IDashboardPage
             ),
         };
 
+    /// <summary>Refuses a job that the page shows as blocked. A request for a run waits for a takeover, and would not say why until its time is up.</summary>
+    private async Task ThrowIfBlockedAsync(string name, CancellationToken stop)
+    {
+        var reports = await _cluster.GetPages().ReportsAsync(PageName, stop).ConfigureAwait(false);
+        var (jobs, unread) = await _reported.ReadAsync(reports, stop).ConfigureAwait(false);
+        var named = jobs
+            .Values.Where(job => job.Report is { IsLeader: false } report && report.Name == name)
+            .ToList();
+
+        if (
+            unread.Count == 0
+            && named is [var first, ..]
+            && named.TrueForAll(job => job.Blockage is not null)
+        )
+        {
+            throw new InvalidOperationException($"No member can run the job {name} now. {first.Blockage}");
+        }
+    }
+
     private async Task<PageActionResult> RunAsync(string name, CancellationToken stop)
     {
+        await ThrowIfBlockedAsync(name, stop).ConfigureAwait(false);
+
         try
         {
             var run = await ClusterJob.RunNowAsync(_cluster, name, stop).ConfigureAwait(false);

@@ -6,6 +6,8 @@ namespace Swim.Partitioning;
 /// <summary>What all members report of one job. Its size does not grow with the members.</summary>
 internal sealed class ReportedJob
 {
+    private string? _waits;
+
     public int Members { get; private set; }
 
     /// <summary>The report of the holder, whose schedule is the one that counts during a deployment, or else that of any member.</summary>
@@ -13,7 +15,8 @@ internal sealed class ReportedJob
 
     public PageMember? Holder { get; private set; }
 
-    public string? Waits { get; private set; }
+    /// <summary>The hint that says why no member may take the job; null if the job is not blocked.</summary>
+    public string? Blockage => Holder is null ? _waits : null;
 
     public (PageMember Member, string Hint)? Overdue { get; private set; }
 
@@ -21,7 +24,7 @@ internal sealed class ReportedJob
     {
         Members++;
         Report ??= job;
-        Waits ??= job.Waits;
+        _waits ??= job.Waits;
         Overdue ??= job.Overdue is null ? null : (member, job.Overdue);
 
         if (job.IsHolder && Holder is null)
