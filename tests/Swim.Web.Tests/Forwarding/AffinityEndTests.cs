@@ -272,6 +272,9 @@ public sealed class AffinityEndTests : IAsyncDisposable
     private static void AssertRefused(HttpResponseMessage response)
     {
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+
+        // Status code pages replace an answer that has no content.
+        Assert.NotNull(response.Content.Headers.ContentType);
         Assert.Equal([Origin], response.Headers.GetValues("Access-Control-Allow-Origin"));
     }
 

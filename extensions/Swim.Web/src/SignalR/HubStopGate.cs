@@ -46,7 +46,9 @@ internal sealed class HubStopGate(IHostApplicationLifetime lifetime) : MatcherPo
 
     private static Task RefuseAsync(HttpContext context)
     {
+        // Without a body, the status code pages of Blazor's template would run the request again, and throw.
         context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-        return Task.CompletedTask;
+        context.Response.ContentType = "text/plain";
+        return context.Response.WriteAsync("This instance is stopping. Connect again.\n");
     }
 }
