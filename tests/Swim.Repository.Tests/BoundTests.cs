@@ -59,6 +59,7 @@ public sealed class BoundTests
         "SwimService.Stopping.cs: Task.WhenAll(_databases.Select(one=>one.DisposeAsync().AsTask()))",
         "NodeMessenger.Transmitting.cs: ending",
         "TestWaits.cs: advance()",
+        "WorkersPage.cs: Task.WhenAll(asking)",
         // It has completed.
         "Extension.cs: ended.GetAwaiter().GetResult()",
         "ReadinessCheck.cs: run",

@@ -85,6 +85,7 @@ public sealed class OutsideWorldTests
         "Swim.Yarp/Owners",
         "Swim.Yarp/Requests",
         "Swim.Yarp/Sending",
+        "Swim.Yarp/SignalR",
         "Swim.Yarp/Telemetry",
         "Swim.Yarp/Tickets",
     ];
@@ -123,6 +124,7 @@ public sealed class OutsideWorldTests
             "Swim.Yarp/Affinity",
             "Swim.Yarp/Hosting",
             "Swim.Yarp/Sending",
+            "Swim.Yarp/SignalR",
             "Swim.Yarp/Tickets",
         ],
         ["Microsoft.Extensions.Options"] =

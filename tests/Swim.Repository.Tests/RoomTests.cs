@@ -142,7 +142,18 @@ public sealed class RoomTests
         ["Owners"] = ["Options", "Requests", "Sending", "Telemetry"],
         ["Affinity"] = ["Options", "Requests", "Sending"],
         ["Arrival"] = ["Affinity", "Options", "Requests", "Sending", "Telemetry", "Tickets"],
-        ["Hosting"] = ["Affinity", "Arrival", "Options", "Owners", "Sending", "Telemetry", "Tickets"],
+        ["SignalR"] = [],
+        ["Hosting"] =
+        [
+            "Affinity",
+            "Arrival",
+            "Options",
+            "Owners",
+            "Sending",
+            "SignalR",
+            "Telemetry",
+            "Tickets",
+        ],
     };
 
     private static readonly Dictionary<string, string[]> Simulation = new()

@@ -37,9 +37,8 @@ internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
 
             return from member in snapshot.Members
                 where messenger is not null
-                from name in snapshot.GetMetadata(member.Identity).Offer.Subscriptions.Keys
-                where name.StartsWith(Prefix, StringComparison.Ordinal)
-                select name[Prefix.Length..];
+                from page in PagesIn(snapshot.GetMetadata(member.Identity))
+                select page;
         }
     }
 
@@ -53,9 +52,8 @@ internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
                 from member in snapshot.MembershipState
                 where messenger is not null && !member.IsActive
                 where snapshot.StandingOf(member.Identity) == Standing.Silent
-                from name in snapshot.GetMetadata(member.Identity).Offer.Subscriptions.Keys
-                where name.StartsWith(Prefix, StringComparison.Ordinal)
-                select (Page: name[Prefix.Length..], member.Identity);
+                from page in PagesIn(snapshot.GetMetadata(member.Identity))
+                select (Page: page, member.Identity);
             return offers.ToLookup(one => one.Page, one => one.Identity);
         }
     }
@@ -114,4 +112,9 @@ internal sealed class PageCalls(ISwimCluster cluster, NodeMessenger? messenger)
             throw new InvalidOperationException(exception.Message, exception);
         }
     }
+
+    private static IEnumerable<string> PagesIn(MemberMetadata metadata) =>
+        from name in metadata.Offer.Subscriptions.Keys
+        where name.StartsWith(Prefix, StringComparison.Ordinal)
+        select name[Prefix.Length..];
 }

@@ -27,7 +27,7 @@ internal sealed partial class Rooms
         var files = RepositoryFiles
             .Files(sources, ".cs")
             .Concat(project.Compiled.Select(file => Path.Combine(project.Folder, file)))
-            .Select(file => (Path: file, Room: RoomOf(Path.GetRelativePath(sources, file))))
+            .Select(file => (Path: file, Room: RoomOf(WithinSources(sources, file))))
             .ToList();
 
         _ofTypes = files
@@ -56,6 +56,10 @@ internal sealed partial class Rooms
 
         return _ofTypes[name].Concat(_ofTypes[FSharpModule().Replace(name, "")]).FirstOrDefault();
     }
+
+    /// <summary>The path of a file below <c>src</c>. A file that is linked from another project keeps the folder that it has there.</summary>
+    private static string WithinSources(string sources, string file) =>
+        Regex.Replace(Path.GetRelativePath(sources, file), @"^\.\.[/\\]\.\.[/\\][^/\\]+[/\\]src[/\\]", "");
 
     private static string RoomOf(string file) =>
         file.Split(Path.DirectorySeparatorChar) switch
