@@ -134,15 +134,36 @@ public sealed class DeploymentTests : IDisposable
     }
 
     [Fact]
-    public void Each_checkout_of_a_standalone_project_has_its_own_default_directory()
+    public void A_standalone_project_keeps_its_directory_after_a_move_unless_another_checkout_runs_there()
     {
         var profile = new DefaultFolder(_folder["profile"]);
         var first = new Deployment("Shop", "development", ["swim"], [], "/src/one") { IsStandalone = true };
-        var directory = profile.DirectoryOf(first)!.FullName;
-        new OwnerNote(directory, first).Record();
+        var second = first with { Folder = "/src/two" };
+        var shared = Claim(first);
+        Assert.Equal(shared, Claim(second));
 
-        Assert.Equal(directory, profile.DirectoryOf(first)!.FullName);
-        Assert.NotEqual(directory, profile.DirectoryOf(first with { Folder = "/src/two" })!.FullName);
+        using var running = new ProcessNotes(shared, first);
+        running.Enter();
+        var own = Claim(second);
+        Assert.NotEqual(shared, own);
+        Assert.Equal(shared, Claim(first));
+        running.Dispose();
+        Assert.Equal((shared, own), (Claim(first), Claim(second)));
+
+        string Claim(Deployment deployment)
+        {
+            var directory = profile.DirectoryOf(deployment)!.FullName;
+            new OwnerNote(directory, deployment).Record();
+            return directory;
+        }
+    }
+
+    [Fact]
+    public async Task A_new_name_and_key_keep_the_default_directory_if_the_check_is_acknowledged()
+    {
+        var login = await LogInAsync(Deployed("", hasDirectory: false));
+
+        Assert.Equal("ann", await UserAtAsync(Deployed("name key acknowledged", hasDirectory: false), login));
     }
 
     [Theory]

@@ -45,21 +45,28 @@ internal sealed record DefaultFolder(string? FullName)
         {
             var all = Directory.CreateDirectory(Path.Combine(FullName, "swim"));
             var prefix = $"{deployment.Prefix}-{KeyRingEntry.HashOf($"{deployment.Environment}")}-";
+            var own = prefix + deployment.Hash;
             var known =
                 from directory in all.EnumerateDirectories($"{deployment.Prefix}-*")
                 let parts = new OwnerNote(directory.FullName, deployment).Compare()
-                let owner = parts is { } some ? Deployment.OwnerOf(some) : Owner.None
+                let owner = deployment.OwnerOf(parts)
                 where owner == Owner.Same || (owner != Owner.Other && directory.EnumerateFiles("*.xml").Any())
                 where owner != Owner.None || directory.Name.StartsWith(prefix, StringComparison.Ordinal)
-                // Two checkouts of a project run side by side, and neither is a later release of the other.
-                where !(deployment.IsStandalone && parts?.HasFlag(NewParts.Folder) == true)
-                orderby owner, parts, directory.Name
+                where !(deployment.IsStandalone && HasOtherProcess(directory))
+                orderby owner, parts, directory.Name != own, directory.Name
                 select directory;
-            return known.FirstOrDefault() ?? all.CreateSubdirectory(prefix + deployment.Hash);
+            return known.FirstOrDefault() ?? all.CreateSubdirectory(own);
         }
         catch (Exception exception) when (KeyDirectory.IsFailure(exception))
         {
             return null;
+        }
+
+        // Two checkouts of a project run side by side in Development, and never form a cluster.
+        bool HasOtherProcess(DirectoryInfo directory)
+        {
+            using var processes = new ProcessNotes(directory.FullName, deployment);
+            return processes.FindOthers().Count > 0;
         }
     }
 }

@@ -55,6 +55,9 @@ internal sealed record Deployment(
     /// <inheritdoc cref="SwimNodeOptions.IsStandalone"/>
     public bool IsStandalone { get; init; }
 
+    /// <summary>Whether the check <c>login-name</c> is acknowledged, so that the deployment may use the directory of another one.</summary>
+    public bool MayShare { get; init; }
+
     /// <summary>The start of the names of all files and folders that belong to deployments of this application.</summary>
     public string Prefix => KeyRingEntry.HashOf(Application);
 
@@ -81,14 +84,20 @@ internal sealed record Deployment(
         )
         {
             IsStandalone = settings is { Node.HasDevelopmentBind: true, HasSeeds: false },
+            MayShare = settings.Node.Acknowledges(ProductionCheck.LoginName),
         };
     }
 
     /// <summary>Says whose a directory is. Two sites of one program often differ only in their folder and in their name or their key.</summary>
-    public static Owner OwnerOf(NewParts parts) =>
-        BitOperations.PopCount((uint)parts) <= 1 ? Owner.Same
-        : parts is (NewParts.Folder | NewParts.Name) or (NewParts.Folder | NewParts.Key) ? Owner.Unclear
-        : Owner.Other;
+    public Owner OwnerOf(NewParts? parts) =>
+        parts switch
+        {
+            null => Owner.None,
+            _ when BitOperations.PopCount((uint)parts) <= 1 => Owner.Same,
+            (NewParts.Folder | NewParts.Name) or (NewParts.Folder | NewParts.Key) => Owner.Unclear,
+            NewParts.Name | NewParts.Key when MayShare => Owner.Unclear,
+            _ => Owner.Other,
+        };
 
     /// <summary>Compares this set-up with the owner of a key directory.</summary>
     /// <param name="note">The owner's note, which has the environments, names, keys and folders that the owner has had.</param>

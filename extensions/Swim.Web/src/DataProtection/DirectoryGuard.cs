@@ -30,14 +30,14 @@ internal sealed class DirectoryGuard(
             ? new(directory, deployment.Value)
             : null;
 
+    private bool IsChecked => !names.IsChosen && !deployment.Value.MayShare;
+
     private string Risk =>
         $"uses the keys in {store.DirectoryName} under the same application name, {names.Default}, so each would accept the logins of the other.";
 
     /// <summary>Returns the problem that prevents startup if another deployment owns the key directory; otherwise null.</summary>
-    public string? FindOtherDeployment(SwimNodeOptions options) =>
-        !names.IsChosen
-        && !options.Acknowledges(ProductionCheck.LoginName)
-        && Note?.FindOwner() is Owner.Other or Owner.Unclear
+    public string? FindOtherDeployment() =>
+        Note?.FindOwner() is Owner.Other or Owner.Unclear && IsChecked
             ? $"""
                 {ProductionCheck.LoginName.Id}: Another deployment {Risk}
                 One of the two needs its own directory, or its own name from AddDataProtection().SetApplicationName. That one loses what it has protected so far.
@@ -46,7 +46,7 @@ internal sealed class DirectoryGuard(
             : null;
 
     /// <summary>Begins to use the directory, before the web server listens.</summary>
-    public void Enter(SwimNodeOptions options)
+    public void Enter()
     {
         if (Note is null)
         {
@@ -72,7 +72,7 @@ internal sealed class DirectoryGuard(
             return;
         }
 
-        if (!names.IsChosen && !options.Acknowledges(ProductionCheck.LoginName))
+        if (IsChecked)
         {
             _processes = new ProcessNotes(store.DirectoryName!, deployment.Value);
             _processes.Enter();

@@ -41,11 +41,11 @@ internal static class KeyRingRegistration
         services.TryAddSingleton(provider =>
             DefaultFolder.Find(provider.GetRequiredService<ILoggerFactory>())
         );
-        services.AddKeyedSingleton<StartupCheck>(cluster, (provider, _) =>
-            Parts(provider).Guard.FindOtherDeployment
+        services.AddKeyedSingleton<StartupCheck>(cluster, (provider, key) =>
+            _ => Parts(provider).Guard.FindOtherDeployment()
         );
         services.AddSingleton(CreateRing);
-        services.AddSingleton<IHostedService>(provider => CreateService(provider, cluster));
+        services.AddSingleton<IHostedService>(CreateService);
         services.AddSingleton<IStartupFilter>(provider => Parts(provider).Gate);
 
         // The first step keeps ASP.NET Core from choosing a repository, and the second finds one that the application has set.
@@ -108,15 +108,11 @@ internal static class KeyRingRegistration
             is { } known
         && known.ImplementationFactory?.Target?.GetType().Assembly != typeof(XmlKeyManager).Assembly;
 
-    private static KeyRingService CreateService(IServiceProvider services, string cluster)
+    private static KeyRingService CreateService(IServiceProvider services)
     {
         // Reading the options runs KeyRingParts.ReplaceRepository, which must happen before the member starts.
         _ = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value;
-        return new KeyRingService(
-            Parts(services),
-            services.GetMemberSettings(cluster).Node,
-            services.GetService<IHostApplicationLifetime>()
-        );
+        return new KeyRingService(Parts(services), services.GetService<IHostApplicationLifetime>());
     }
 
     private static SharedKeyRing CreateRing(IServiceProvider services)

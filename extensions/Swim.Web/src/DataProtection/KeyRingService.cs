@@ -1,14 +1,11 @@
 using Microsoft.Extensions.Hosting;
-using Swim.Host;
 
 namespace Swim.Web.DataProtection;
 
 /// <summary>Makes the host's start wait for the first exchange of keys, and fail if the keys would travel unencrypted or serve another site too.</summary>
-internal sealed class KeyRingService(
-    KeyRingParts parts,
-    SwimNodeOptions options,
-    IHostApplicationLifetime? lifetime
-) : IHostedLifecycleService, IDisposable
+internal sealed class KeyRingService(KeyRingParts parts, IHostApplicationLifetime? lifetime)
+    : IHostedLifecycleService,
+        IDisposable
 {
     /// <summary>The category of the key ring's log. It must not change when a type is renamed, because users filter their logs by it.</summary>
     public const string LogCategory = "Swim.Web.DataProtection.KeyRingService";
@@ -18,7 +15,7 @@ internal sealed class KeyRingService(
     /// <summary>Begins to use the key directory. The member has already accepted the set-up, because the member was registered first.</summary>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        parts.Guard.Enter(options);
+        parts.Guard.Enter();
         return Task.CompletedTask;
     }
 

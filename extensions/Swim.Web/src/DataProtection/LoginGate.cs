@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -30,8 +31,10 @@ internal sealed class LoginGate(
     private static bool HasCredentials(HttpRequest request) =>
         request.Headers.Cookie.Count > 0 || request.Headers.Authorization.Count > 0;
 
-    private static Task WaitAsync(Task awaited, HttpContext context) =>
-        Task.WhenAny(awaited.WaitAsync(MaxWait, context.RequestAborted));
+    private static ConfiguredTaskAwaitable TryWaitAsync(Task awaited, HttpContext context) =>
+        awaited
+            .WaitAsync(MaxWait, context.RequestAborted)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private bool MayPass(HttpRequest request) =>
         guard.Cleared.IsCompletedSuccessfully
@@ -39,7 +42,7 @@ internal sealed class LoginGate(
 
     private async Task HoldAsync(HttpContext context, RequestDelegate rest)
     {
-        await WaitAsync(guard.Cleared, context).ConfigureAwait(false);
+        await TryWaitAsync(guard.Cleared, context);
 
         if (guard.Cleared.IsCompletedSuccessfully && await MayJudgeAsync(context).ConfigureAwait(false))
         {
@@ -56,7 +59,7 @@ internal sealed class LoginGate(
     {
         if (HasCredentials(context.Request))
         {
-            await WaitAsync(waits.FirstExchange.WaitAsync(), context).ConfigureAwait(false);
+            await TryWaitAsync(waits.FirstExchange.WaitAsync(), context);
         }
 
         if (UnknownKeysOf(context.Request) is not { } unknown)
