@@ -219,7 +219,7 @@ internal sealed partial class GuideRun(
         }
 
         RequireSuccess(
-            await shell.RunOutsideAsync($"dotnet build -warnaserror {run.Groups["project"]}", where)
+            await shell.RunOutsideAsync($"dotnet build {run.Groups["project"]} -warnaserror", where)
         );
         return command.Replace("dotnet run", "dotnet run --no-build");
     }
