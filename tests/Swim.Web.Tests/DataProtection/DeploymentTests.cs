@@ -86,28 +86,101 @@ public sealed class DeploymentTests : IDisposable
     )
     {
         await using var live = await LoginSite.StartAsync(Deployed("", hasDirectory));
-        var clock = new FakeTimeProvider();
-        await using var demo = new LoginSite(
-            Deployed(difference, hasDirectory) with
-            {
-                Protection = keys => keys.Services.AddSingleton<TimeProvider>(clock),
-            }
+        Task? login = null;
+
+        var refusal = await RefusalOfAsync(Deployed(difference, hasDirectory), demo =>
+            Task.FromResult(login = demo.LogInAsync("admin"))
         );
 
-        var starting = demo.App.StartAsync(Deadline.Token);
-        await demo.Log.SaysAsync("Now listening");
-        var login = demo.LogInAsync("admin");
-        await Deadline.UntilAsync(HasEnded, () => "its start fails");
+        Assert.StartsWith($"login-name: The running program in {_folder["first"]}", refusal);
+        await Assert.ThrowsAsync<HttpRequestException>(() => login!);
+    }
 
-        var refused = await Assert.ThrowsAsync<SwimStartException>(() => starting);
-        Assert.StartsWith($"login-name: The running program in {_folder["first"]}", refused.Message);
-        await Assert.ThrowsAsync<HttpRequestException>(() => login);
+    [Fact]
+    public async Task A_site_that_is_refused_exchanges_no_keys_between_the_directory_and_its_cluster()
+    {
+        await using var live = await LoginSite.StartAsync(Deployed(""));
+        await using var elsewhere = await LoginSite.StartAsync(Deployed("folder", hasDirectory: false));
+        var (liveKeys, demoKeys) = (live.KeyIds, elsewhere.KeyIds);
 
-        bool HasEnded()
+        await RefusalOfAsync(Deployed("folder") with { Seed = elsewhere }, async demo =>
         {
-            clock.Advance(DirectoryGuard.MeetingTime / 4);
-            return starting.IsCompleted;
+            await Deadline.UntilAsync(() => elsewhere.Cluster.Members.Count == 1, () => "the two have met");
+            await Acquaintance.WaitAsync([demo.Cluster, elsewhere.Cluster]);
+
+            // A new key makes the instance exchange its ring with each peer, and wait for the answers.
+            demoKeys = [.. demoKeys.Append(elsewhere.CreateKey()).Order()];
+        });
+
+        Assert.Equal(demoKeys, elsewhere.KeyIds);
+        Assert.Equal(liveKeys.Length, Directory.GetFiles(_folder["keys"], "*.xml").Length);
+    }
+
+    [Fact]
+    public async Task A_site_that_was_refused_does_not_pass_for_the_next_release_while_the_owner_is_stopped()
+    {
+        await using var live = await LoginSite.StartAsync(Deployed("", hasDirectory: false));
+        var login = await live.LogInAsync("ann");
+        var refusal = await RefusalOfAsync(Deployed("folder", hasDirectory: false), _ => Task.CompletedTask);
+        await live.DisposeAsync();
+
+        await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            LoginSite.StartAsync(Deployed("folder", hasDirectory: false))
+        );
+        Assert.Equal("ann", await UserAtAsync(Deployed("", hasDirectory: false), login));
+        File.Delete(refusal.Split("delete ")[^1].TrimEnd('.'));
+        Assert.Equal("ann", await UserAtAsync(Deployed("folder", hasDirectory: false), login));
+    }
+
+    [Fact]
+    public void Instances_with_the_same_seeds_share_a_directory_before_they_have_met()
+    {
+        var first = new Deployment("Shop", "production", ["shop"], ["key"], "/srv/one")
+        {
+            Seeds = "web:7946",
+        };
+        using var running = new ProcessNotes(_folder["keys"], first);
+        running.Enter();
+
+        Assert.Equal([0, 1], ((string[])["web:7946", "demo:7946"]).Select(CountOthers));
+
+        int CountOthers(string seeds)
+        {
+            using var next = new ProcessNotes(
+                _folder["keys"],
+                first with
+                {
+                    Folder = "/srv/two",
+                    Seeds = seeds,
+                }
+            );
+            return next.FindOthers().Count;
         }
+    }
+
+    [Fact]
+    public void Production_does_not_continue_with_the_keys_of_a_Development_that_had_no_cluster_key()
+    {
+        var profile = new DefaultFolder(_folder["profile"]);
+        var development = new Deployment("Shop", "development", ["swim"], [], "/srv/shop");
+        var production = development with { Environment = "production", KeyIds = ["key"] };
+
+        Assert.NotEqual(Claim(profile, development), Claim(profile, production));
+    }
+
+    [Theory]
+    [InlineData("a", "b")]
+    [InlineData("b", "a")]
+    public void Of_two_default_directories_that_fit_equally_the_first_by_name_is_used(string old, string next)
+    {
+        var profile = new DefaultFolder(_folder["profile"]);
+        var before = new Deployment("Shop", "production", [old], ["key"], "/srv/shop");
+        var after = before with { ClusterNames = [next], KeyIds = ["other"] };
+        string[] both = [Claim(profile, before), Claim(profile, after)];
+        var renamed = after with { ClusterNames = [next, old] };
+        Array.ForEach(both, directory => new OwnerNote(directory, renamed).Record());
+
+        Assert.Equal(both.Order().First(), profile.DirectoryOf(renamed)!.FullName);
     }
 
     [Theory]
@@ -139,23 +212,19 @@ public sealed class DeploymentTests : IDisposable
         var profile = new DefaultFolder(_folder["profile"]);
         var first = new Deployment("Shop", "development", ["swim"], [], "/src/one") { IsStandalone = true };
         var second = first with { Folder = "/src/two" };
-        var shared = Claim(first);
-        Assert.Equal(shared, Claim(second));
+        var shared = Claim(profile, first);
+        Assert.Equal(shared, Claim(profile, second));
 
-        using var running = new ProcessNotes(shared, first);
-        running.Enter();
-        var own = Claim(second);
-        Assert.NotEqual(shared, own);
-        Assert.Equal(shared, Claim(first));
-        running.Dispose();
-        Assert.Equal((shared, own), (Claim(first), Claim(second)));
-
-        string Claim(Deployment deployment)
+        using (var running = new ProcessNotes(shared, first))
         {
-            var directory = profile.DirectoryOf(deployment)!.FullName;
-            new OwnerNote(directory, deployment).Record();
-            return directory;
+            running.Enter();
+            Assert.NotEqual(shared, Claim(profile, second));
+            Assert.Equal(shared, Claim(profile, first));
         }
+
+        using var adopting = new ProcessNotes(shared, second);
+        adopting.Enter();
+        Assert.NotEqual(shared, Claim(profile, first));
     }
 
     [Fact]
@@ -295,6 +364,36 @@ public sealed class DeploymentTests : IDisposable
 
         Assert.Equal("ann", await site.UserOfAsync(await site.LogInAsync("ann")));
         Assert.Equal(LogLevel.Warning, await site.Log.SaysAsync("no user profile that it can write to"));
+    }
+
+    private static string Claim(DefaultFolder profile, Deployment deployment)
+    {
+        var directory = profile.DirectoryOf(deployment)!.FullName;
+        new OwnerNote(directory, deployment).Record();
+        return directory;
+    }
+
+    /// <summary>Starts a site beside a stranger, lets its time to meet that stranger pass, and returns the error of its start.</summary>
+    private static async Task<string> RefusalOfAsync(SiteSetup setup, Func<LoginSite, Task> meanwhile)
+    {
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var site = new LoginSite(
+            setup with
+            {
+                Protection = keys => keys.Services.AddSingleton<TimeProvider>(clock),
+            }
+        );
+        var starting = site.App.StartAsync(Deadline.Token);
+        await site.Log.SaysAsync("Now listening");
+        await meanwhile(site);
+        await Deadline.UntilAsync(HasEnded, () => "its start fails");
+        return (await Assert.ThrowsAsync<SwimStartException>(() => starting)).Message;
+
+        bool HasEnded()
+        {
+            clock.Advance(DirectoryGuard.MeetingTime / 4);
+            return starting.IsCompleted;
+        }
     }
 
     private static async Task<string> LogInAsync(SiteSetup setup)

@@ -20,7 +20,20 @@ public sealed class LoginGateTests
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, error.StatusCode);
         Assert.Equal("anonymous", await refused.UserOfAsync("theme=dark"));
-        Assert.Equal("bob", await refused.UserOfAsync(await refused.LogInAsync("bob")));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_member_that_is_refused_issues_no_login_that_the_others_could_not_read()
+    {
+        await using var admitted = await LoginSite.StartAsync();
+        await using var refused = await StartWithWrongKeyAsync(admitted);
+        await refused.Log.SaysAsync("This member waits");
+
+        var error = await Assert.ThrowsAsync<HttpRequestException>(() => refused.LogInAsync("bob"));
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, error.StatusCode);
+        Assert.Equal("anonymous", await refused.UserOfAsync("theme=dark"));
     }
 
     [Fact]

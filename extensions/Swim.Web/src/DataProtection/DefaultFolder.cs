@@ -1,3 +1,4 @@
+using System.Numerics;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.Extensions.Logging;
@@ -52,10 +53,13 @@ internal sealed record DefaultFolder(string? FullName)
                 let owner = deployment.OwnerOf(parts)
                 where owner == Owner.Same || (owner != Owner.Other && directory.EnumerateFiles("*.xml").Any())
                 where owner != Owner.None || directory.Name.StartsWith(prefix, StringComparison.Ordinal)
-                where !(deployment.IsStandalone && HasOtherProcess(directory))
-                orderby owner, parts, directory.Name != own, directory.Name
+                where !IsBusy(directory)
+                orderby parts?.HasFlag(NewParts.Environment) == true, owner, BitOperations.PopCount(
+                    (uint)(parts ?? 0)
+                ), deployment.IsStandalone && directory.Name != own, directory.Name
                 select directory;
-            return known.FirstOrDefault() ?? all.CreateSubdirectory(own);
+            var chosen = known.FirstOrDefault() ?? all.CreateSubdirectory(own);
+            return IsBusy(chosen) ? all.CreateSubdirectory($"{own}-2") : chosen;
         }
         catch (Exception exception) when (KeyDirectory.IsFailure(exception))
         {
@@ -63,10 +67,10 @@ internal sealed record DefaultFolder(string? FullName)
         }
 
         // Two checkouts of a project run side by side in Development, and never form a cluster.
-        bool HasOtherProcess(DirectoryInfo directory)
+        bool IsBusy(DirectoryInfo directory)
         {
             using var processes = new ProcessNotes(directory.FullName, deployment);
-            return processes.FindOthers().Count > 0;
+            return deployment.IsStandalone && processes.FindOthers().Count > 0;
         }
     }
 }

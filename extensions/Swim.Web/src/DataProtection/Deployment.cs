@@ -21,10 +21,7 @@ internal enum Owner
     Other,
 }
 
-/// <summary>
-/// The parts of a set-up that the owner of a key directory has never had. If an instance could continue with several directories, it takes the one
-/// with the lowest value.
-/// </summary>
+/// <summary>The parts of a set-up that the owner of a key directory has never had.</summary>
 [Flags]
 internal enum NewParts
 {
@@ -33,6 +30,9 @@ internal enum NewParts
     Key = 2,
     Name = 4,
     Environment = 8,
+
+    /// <summary>A process with this set-up has run beside the owner, in another cluster.</summary>
+    Cluster = 16,
 }
 
 /// <summary>Identifies one deployment of an application, such as its production. A deployment keeps its keys through one change at a time.</summary>
@@ -51,6 +51,9 @@ internal sealed record Deployment(
 {
     private const string FolderLine = "folder ";
     private const string KeyLine = "cluster key ";
+
+    /// <summary>The configured seeds; empty if there are none.</summary>
+    public string Seeds { get; init; } = "";
 
     /// <inheritdoc cref="SwimNodeOptions.IsStandalone"/>
     public bool IsStandalone { get; init; }
@@ -71,6 +74,13 @@ internal sealed record Deployment(
     /// <summary>A hash that is equal for processes with the same set-up.</summary>
     public string Hash => KeyRingEntry.HashOf(string.Join('\n', NoteLines));
 
+    /// <summary>A hash that is equal for processes whose settings make them one cluster; null without seeds.</summary>
+    public string? ClusterHash =>
+        Seeds is "" ? null : KeyRingEntry.HashOf(string.Join('\n', [Seeds, ClusterNames[0], .. KeyIds]));
+
+    /// <summary>The line with which the owner's note records that this set-up is another site.</summary>
+    public string RefusalLine => $"refused {Hash} {ClusterHash}".TrimEnd();
+
     public static Deployment Of(IServiceProvider services, string cluster, ApplicationNames names)
     {
         var settings = services.GetMemberSettings(cluster);
@@ -83,6 +93,10 @@ internal sealed record Deployment(
             names.ContentRoot
         )
         {
+            Seeds = string.Join(
+                ',',
+                settings.Node.Seeds.Select(seed => $"{seed}").Order(StringComparer.Ordinal)
+            ),
             IsStandalone = settings is { Node.HasDevelopmentBind: true, HasSeeds: false },
             MayShare = settings.Node.Acknowledges(ProductionCheck.LoginName),
         };
@@ -93,6 +107,7 @@ internal sealed record Deployment(
         parts switch
         {
             null => Owner.None,
+            { } some when some.HasFlag(NewParts.Cluster) => Owner.Unclear,
             _ when BitOperations.PopCount((uint)parts) <= 1 => Owner.Same,
             (NewParts.Folder | NewParts.Name) or (NewParts.Folder | NewParts.Key) => Owner.Unclear,
             NewParts.Name | NewParts.Key when MayShare => Owner.Unclear,
@@ -106,14 +121,16 @@ internal sealed record Deployment(
         var isNewEnvironment = !HasLine(note, NameLine(""));
         var isNewName = !ClusterNames.Any(name => Array.Exists(note, line => NamesCluster(line, name)));
 
-        // Where a folder or a key is unknown, the other parts decide.
+        // Where a folder or a key is unknown, the other parts decide. So production never continues with the keys of a keyless Development.
         var isNewFolder = IsNew(note, FolderLine) ?? (isNewEnvironment || isNewName);
-        var isNewKey = IsNew(note, KeyLine) ?? (isNewName && isNewFolder);
+        var isNewKey = IsNew(note, KeyLine)
+            ?? ((isNewName && isNewFolder) || (isNewEnvironment && HasLine(note.Concat(NoteLines), KeyLine)));
 
         return (isNewFolder ? NewParts.Folder : NewParts.None)
             | (isNewKey ? NewParts.Key : NewParts.None)
             | (isNewName ? NewParts.Name : NewParts.None)
-            | (isNewEnvironment ? NewParts.Environment : NewParts.None);
+            | (isNewEnvironment ? NewParts.Environment : NewParts.None)
+            | (note.Contains(RefusalLine) ? NewParts.Cluster : NewParts.None);
     }
 
     private static bool HasLine(IEnumerable<string> lines, string start) =>

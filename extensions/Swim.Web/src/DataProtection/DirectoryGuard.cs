@@ -21,9 +21,6 @@ internal sealed class DirectoryGuard(
     private readonly TaskCompletionSource _met = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ProcessNotes? _processes;
 
-    /// <summary>Completes when requests may use the keys. It is cancelled if they never may.</summary>
-    public Task Cleared { get; private set; } = Task.CompletedTask;
-
     // Null without a directory, and beside a second repository, where the application keeps the name that ASP.NET Core gives it.
     private OwnerNote? Note =>
         field ??= store is { DirectoryName: { } directory, Former: null }
@@ -80,7 +77,7 @@ internal sealed class DirectoryGuard(
 
         if (_processes?.FindOthers() is [_, ..])
         {
-            Cleared = _met.Task;
+            store.Cleared = _met.Task;
         }
         else
         {
@@ -107,6 +104,13 @@ internal sealed class DirectoryGuard(
             if (member.Clock.GetElapsedTime(began) >= MeetingTime)
             {
                 Dispose();
+
+                // A member that still looks for its cluster may belong to the owner's.
+                if (member.View.Admission == Admission.Admitted)
+                {
+                    Note!.RecordRefusal();
+                }
+
                 throw new SwimStartException(RefusalOf(stranger));
             }
 
@@ -114,7 +118,7 @@ internal sealed class DirectoryGuard(
             awaited = [.. awaited.Intersect(_processes.FindOthers())];
         }
 
-        if (!Cleared.IsCompleted)
+        if (!store.Cleared.IsCompleted)
         {
             Claim();
             _met.TrySetResult();
@@ -138,7 +142,7 @@ internal sealed class DirectoryGuard(
                 stranger.Folder
             )} is no member of this cluster, and {Risk}
             If it is another site, give one of the two its own name with AddDataProtection().SetApplicationName. That one loses what it has protected so far.
-            If it is an instance of this site, give both the same Seeds, or stop it before this one starts.
+            If it is an instance of this site, give both the same Seeds. If it is the previous release of a single instance, stop it, and delete {Note!.FullName}.
             """.ReplaceLineEndings();
 
     /// <summary>Records this deployment as the owner, and keeps that record current while the cluster changes its keys.</summary>

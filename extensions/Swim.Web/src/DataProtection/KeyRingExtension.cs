@@ -31,6 +31,7 @@ internal sealed class KeyRingExtension(
     private KeyRingExchange? _exchange;
     private long _meetingUntil;
     private int _handOvers;
+    private bool _awaitsClearance;
     private bool _isFinishing;
     private bool _isStopped;
 
@@ -166,7 +167,7 @@ internal sealed class KeyRingExtension(
     /// </summary>
     private void Open()
     {
-        if (_exchange is not null || Started.IsCompleted)
+        if (_exchange is not null || Started.IsCompleted || !TryPassGuard())
         {
             return;
         }
@@ -197,6 +198,18 @@ internal sealed class KeyRingExtension(
         ExchangeFirst(_exchange);
         WatchRing();
         SyncPeriodically();
+    }
+
+    /// <summary>Returns whether the keys of the directory may be shared. Otherwise the exchanges open later, when they may.</summary>
+    private bool TryPassGuard()
+    {
+        if (!store.Cleared.IsCompleted && !_awaitsClearance)
+        {
+            _awaitsClearance = true;
+            Effects.When(store.Cleared, _ => Post(() => When(Sync(), Open)));
+        }
+
+        return store.Cleared.IsCompletedSuccessfully;
     }
 
     /// <summary>

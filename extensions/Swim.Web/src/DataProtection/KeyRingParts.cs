@@ -35,7 +35,7 @@ internal sealed class KeyRingParts
         Repository = new SwimXmlRepository(Store, Waits);
         Checks = new KeyRingChecks(_member, Store, Problems, Names);
         Guard = new DirectoryGuard(_member, Store, Names, _deployment);
-        Gate = new LoginGate(_member, Store.Replica, Waits, Guard);
+        Gate = new LoginGate(_member, Store, Waits);
 
         // Data Protection makes a key when it is asked for its default one and has none.
         Task MakeKey() =>

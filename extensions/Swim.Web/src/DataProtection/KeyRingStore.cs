@@ -23,6 +23,12 @@ internal sealed class KeyRingStore(KeyRingProblems problems)
     /// <summary>The repository that the application has kept beside the ring; null if there is none. It is set before the member starts.</summary>
     public FormerRepository? Former { get; set; }
 
+    /// <summary>
+    /// Completes when the directory is known to belong to this deployment, and is cancelled if it never will be. Until then no request uses the keys, no
+    /// instance gets them, and nothing is written to the directory.
+    /// </summary>
+    public Task Cleared { get; set; } = Task.CompletedTask;
+
     /// <summary>Runs after each sync of the directory, and never twice at once.</summary>
     public Action? Synced { get; set; }
 
@@ -128,7 +134,7 @@ internal sealed class KeyRingStore(KeyRingProblems problems)
     /// </summary>
     private void SyncDirectory()
     {
-        if (_directory is null)
+        if (_directory is null || !Cleared.IsCompletedSuccessfully)
         {
             return;
         }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 using Swim.Host;
 
 namespace Swim.Web.DataProtection;
@@ -9,22 +10,21 @@ namespace Swim.Web.DataProtection;
 /// <summary>
 /// Holds a request until this instance has the keys of its credentials. Data Protection is synchronous, so the request would otherwise block a thread,
 /// or be anonymous. A member that waits for admission cannot get the keys, so it leaves such a request to another instance. Health probes have no
-/// credentials.
+/// credentials. Such a member cannot share its own keys either, so it also refuses to send a protected cookie.
 /// </summary>
-internal sealed class LoginGate(
-    IMemberContext member,
-    KeyRingReplica replica,
-    KeyRingWaits waits,
-    DirectoryGuard guard
-) : IStartupFilter
+internal sealed class LoginGate(IMemberContext member, KeyRingStore store, KeyRingWaits waits)
+    : IStartupFilter
 {
     // The longest that a request waits for the start, because the host's start may itself wait for such a request.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
+    // Admission is never withdrawn, so the member is asked only until it is admitted.
+    private volatile bool _isAdmitted;
+
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
         app =>
         {
-            app.Use(rest => context => MayPass(context.Request) ? rest(context) : HoldAsync(context, rest));
+            app.Use(rest => context => HandleAsync(context, rest));
             next(app);
         };
 
@@ -36,22 +36,56 @@ internal sealed class LoginGate(
             .WaitAsync(MaxWait, context.RequestAborted)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
+    private static void Refuse(HttpResponse response)
+    {
+        response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        response.Headers.RetryAfter = "1";
+    }
+
+    private static Task RefuseProtectedCookie(HttpResponse response)
+    {
+        ReadOnlySpan<char> cookies = response.Headers.SetCookie.ToString();
+
+        if (ProtectedPayload.FindNextKey(ref cookies) is not null)
+        {
+            response.Headers.Remove(HeaderNames.SetCookie);
+            Refuse(response);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private Task HandleAsync(HttpContext context, RequestDelegate rest)
+    {
+        if (!_isAdmitted && member.View is var view)
+        {
+            _isAdmitted = view.Admission != Admission.Waiting;
+
+            // Without an obstacle, the wait is that of a normal start, and the other instances get the key in a moment.
+            if (!_isAdmitted && view.AdmissionObstacle is not null)
+            {
+                context.Response.OnStarting(() => RefuseProtectedCookie(context.Response));
+            }
+        }
+
+        return MayPass(context.Request) ? rest(context) : HoldAsync(context, rest);
+    }
+
     private bool MayPass(HttpRequest request) =>
-        guard.Cleared.IsCompletedSuccessfully
+        store.Cleared.IsCompletedSuccessfully
         && (!HasCredentials(request) || (waits.FirstExchange.IsOver && UnknownKeysOf(request) is null));
 
     private async Task HoldAsync(HttpContext context, RequestDelegate rest)
     {
-        await TryWaitAsync(guard.Cleared, context);
+        await TryWaitAsync(store.Cleared, context);
 
-        if (guard.Cleared.IsCompletedSuccessfully && await MayJudgeAsync(context).ConfigureAwait(false))
+        if (store.Cleared.IsCompletedSuccessfully && await MayJudgeAsync(context).ConfigureAwait(false))
         {
             await rest(context).ConfigureAwait(false);
             return;
         }
 
-        context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-        context.Response.Headers.RetryAfter = "1";
+        Refuse(context.Response);
     }
 
     /// <summary>Waits for the keys of a request, and returns whether this instance can tell if its credentials are valid.</summary>
@@ -68,7 +102,7 @@ internal sealed class LoginGate(
         }
 
         await waits.LookForAsync(unknown).ConfigureAwait(false);
-        return member.View.Admission != Admission.Waiting || unknown.TrueForAll(replica.Knows);
+        return member.View.Admission != Admission.Waiting || unknown.TrueForAll(store.Replica.Knows);
     }
 
     // The result is null if all keys are known, so that the usual request allocates nothing.
@@ -84,7 +118,7 @@ internal sealed class LoginGate(
     {
         while (ProtectedPayload.FindNextKey(ref header) is { } id)
         {
-            if (!replica.Knows(id))
+            if (!store.Replica.Knows(id))
             {
                 (unknown ??= []).Add(id);
             }

@@ -32,6 +32,17 @@ internal sealed class OwnerNote(string directory, Deployment deployment)
             Notes().Except([own]).ToList().ForEach(File.Delete);
         });
 
+    /// <summary>Records that this set-up is another site, so that it cannot pass for the owner's next release while the owner is stopped.</summary>
+    public void RecordRefusal()
+    {
+        if (Compare() is not (null or NewParts.None) && FullName is { } note)
+        {
+            NoteFolder.Try(() =>
+                TextFile.Replace(note, Read().Prepend(deployment.RefusalLine).Take(MaxLines))
+            );
+        }
+    }
+
     /// <summary>Records the keys that the cluster has got since the start. The deployment must be the owner.</summary>
     public void Follow(IReadOnlyList<string> keyIds)
     {

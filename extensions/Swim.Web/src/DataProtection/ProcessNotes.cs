@@ -15,13 +15,13 @@ internal sealed class ProcessNotes(string directory, Deployment deployment) : ID
     private readonly NoteFolder _notes = new(directory);
     private FileStream? _own;
 
-    private string NameOfSetup => $"{deployment.Prefix}.{deployment.Hash}";
-
     /// <summary>Opens the note of this process.</summary>
     public void Enter() =>
         NoteFolder.Try(() =>
             _own = new FileStream(
-                _notes.Prepare($"{NameOfSetup}-{Guid.NewGuid():N}"),
+                _notes.Prepare(
+                    $"{deployment.Prefix}.{deployment.Hash}.{deployment.ClusterHash}.{Guid.NewGuid():N}"
+                ),
                 FileMode.OpenOrCreate,
                 FileAccess.Read,
                 FileShare.ReadWrite
@@ -37,11 +37,11 @@ internal sealed class ProcessNotes(string directory, Deployment deployment) : ID
         }
     }
 
-    /// <summary>Returns the running processes whose set-up differs, and deletes the notes of processes that have crashed.</summary>
+    /// <summary>Returns the running processes that may belong to another site, and deletes the notes of processes that have crashed.</summary>
     public List<OtherProcess> FindOthers() =>
         [
             .. from note in _notes.Find($"{deployment.Prefix}.")
-            where IsOpen(note) && !Path.GetFileName(note).StartsWith(NameOfSetup, StringComparison.Ordinal)
+            where IsOpen(note) && !IsOfOwnSite(note)
             select NoteFolder.Read(note) is [var text, var folder] && Guid.TryParse(text, out var id)
                 ? new OtherProcess(id, folder)
                 : new OtherProcess(Guid.Empty, ""),
@@ -55,6 +55,11 @@ internal sealed class ProcessNotes(string directory, Deployment deployment) : ID
             NoteFolder.Try(() => File.Delete(own.Name));
         }
     }
+
+    /// <summary>Instances with the same seeds, cluster name and keys are one cluster, even before a seed has introduced them.</summary>
+    private bool IsOfOwnSite(string note) =>
+        Path.GetFileName(note).Split('.') is [_, var setup, var cluster, _]
+        && (setup == deployment.Hash || cluster == deployment.ClusterHash);
 
     /// <summary>Returns whether a process holds a note open, and deletes the note otherwise.</summary>
     private static bool IsOpen(string note)
