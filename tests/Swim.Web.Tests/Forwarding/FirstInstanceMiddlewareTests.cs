@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Swim.Partitioning;
 using Swim.Web.Tests.Forwarding.Support;
 using Swim.Yarp;
 
@@ -48,7 +49,7 @@ public sealed class FirstInstanceMiddlewareTests
     [InlineData("/plain?id=swim.TOKEN.7&")]
     public async Task A_gateway_that_owns_no_keys_checks_each_request(string path)
     {
-        await using var shards = WithGuardAtFirst(setting: null);
+        await using var shards = WithGuardAtFirst(setting: null, isGateway: true);
         var (entry, owner) = await shards.StartPairAsync();
         path = path.Replace("TOKEN", owner.Services.GetRequiredService<InstanceToken>().Text);
 
@@ -57,19 +58,17 @@ public sealed class FirstInstanceMiddlewareTests
     }
 
     [Theory]
-    [InlineData(null, true)]
-    [InlineData(false, false)]
-    public async Task An_owner_skips_its_middleware_and_so_does_a_gateway_with_the_setting_false(
+    [InlineData(null, false)]
+    [InlineData(false, true)]
+    public async Task An_owner_with_the_weight_0_skips_its_middleware_and_so_does_a_gateway_with_the_setting_false(
         bool? setting,
-        bool isOwner
+        bool isGateway
     )
     {
-        await using var shards = WithGuardAtFirst(setting);
+        await using var shards = WithGuardAtFirst(setting, isGateway: isGateway);
         var (entry, _) = await shards.StartPairAsync();
-        await (isOwner ? shards.ShareAsync() : Task.CompletedTask);
-        var key = Enumerable.Range(0, 100).First(key => !entry.Ownership.IsMine($"{key}"));
 
-        Assert.Equal("200 b:", await shards.PostAsync(entry, $"/echo/{key}?key=wrong").TextAsync());
+        Assert.Equal("200 b:", await shards.PostAsync(entry, "/echo/7?key=wrong").TextAsync());
     }
 
     [Theory]
@@ -271,11 +270,13 @@ public sealed class FirstInstanceMiddlewareTests
     }
 
     /// <summary>Only the first instance has a middleware that demands <c>key=right</c> in the query, and notes the status that it sees.</summary>
-    private static Shards WithGuardAtFirst(bool? setting, bool readsBody = false) =>
+    private static Shards WithGuardAtFirst(bool? setting, bool readsBody = false, bool isGateway = false) =>
         new()
         {
             Configure = (builder, swim) =>
             {
+                swim.AddOwnership(options => options.Filter = new() { Names = isGateway ? ["b"] : [] });
+
                 if (builder.Services.Any(service => service.ServiceType == typeof(ForwardingCluster)))
                 {
                     swim.AddInstanceAffinity(options => options.ForwardAfterMiddleware = setting);

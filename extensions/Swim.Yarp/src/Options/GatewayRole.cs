@@ -1,10 +1,12 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Swim.Host;
 using Swim.Partitioning;
 
 namespace Swim.Yarp;
 
 /// <summary>
-/// Tells whether this instance is a gateway, which forwards requests to owners but is none of them. The owners need not have the checks of a gateway's
+/// Tells whether this instance is a gateway, which forwards requests to owners but is outside the ownership's filter. The owners need not have the checks of a gateway's
 /// middleware, so by default no request leaves a gateway before it has passed that middleware.
 /// </summary>
 internal sealed class GatewayRole(IServiceProvider services)
@@ -15,9 +17,10 @@ internal sealed class GatewayRole(IServiceProvider services)
 
     public bool IsGateway =>
         IsPossible
-        && (Member.Snapshot is not { } snapshot || !Ownership.Current.Members.Contains(snapshot.Identity));
+        && (Member.Snapshot is not { } snapshot || !Owners.Matches(snapshot.GetMetadata(snapshot.Identity)));
 
     private IMemberContext Member => field ??= services.GetMemberContext(_cluster.Name);
 
-    private IOwnership Ownership => field ??= ForwardingCluster.Get<IOwnership>(services);
+    private MemberFilter Owners =>
+        field ??= services.GetRequiredService<IOptionsMonitor<OwnershipOptions>>().Get(_cluster.Name).Filter;
 }
