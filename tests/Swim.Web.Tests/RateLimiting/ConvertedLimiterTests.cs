@@ -99,6 +99,18 @@ public sealed class ConvertedLimiterTests
         Assert.Throws<InvalidOperationException>(() => limit.CreateFixedWindowLimiter(Three));
     }
 
+    [Fact]
+    public void R27_12_The_handlers_of_an_HttpClient_may_each_create_the_limiter_again()
+    {
+        var members = new VirtualLimiters(1);
+
+        for (var handlers = 0; handlers < 10; handlers++)
+        {
+            Assert.NotNull(members.Limits[0].CreateFixedWindowLimiter(Three).AttemptAcquire());
+            members.Run(120);
+        }
+    }
+
     [Theory]
     [InlineData("single")]
     [InlineData("partitioned")]

@@ -8,8 +8,8 @@ internal sealed class KeylessUsers
     /// <summary>For each count, the one limiter that uses it as a whole partition.</summary>
     public ConcurrentDictionary<LimitKey, KeylessLimiter> Partitions { get; } = [];
 
-    /// <summary>For each count, how many limiters were created outside of partitions, and are not disposed.</summary>
-    public ConcurrentDictionary<LimitKey, int> Others { get; } = [];
+    /// <summary>For each count, the latest limiters that were created outside of partitions. Each list is its own lock.</summary>
+    public ConcurrentDictionary<LimitKey, List<KeylessLimiter>> Others { get; } = [];
 }
 
 /// <summary>
@@ -23,9 +23,12 @@ internal sealed class KeylessLimiter : CreatedLimiter
     // Microsoft's partitioned limiter drops and disposes a partition that has been idle for longer.
     private static readonly TimeSpan DropTime = TimeSpan.FromSeconds(10);
 
+    // An HttpClient replaces its handlers every two minutes, and disposes the old handlers only after a garbage collection.
+    private static readonly TimeSpan UnusedTime = TimeSpan.FromMinutes(1);
+
     // Null for a limiter that a partitioned limiter has created, until its first request shows whether it is in a chain.
     private bool? _isWholePartition;
-    private bool _isAmongOthers;
+    private long _usedAt;
 
     /// <exception cref="InvalidOperationException">Too many limiters outside of partitions have this count.</exception>
     public KeylessLimiter(LimitSource source, LimiterOptions options)
@@ -36,12 +39,17 @@ internal sealed class KeylessLimiter : CreatedLimiter
             return;
         }
 
-        (_isWholePartition, _isAmongOthers) = (false, true);
+        (_isWholePartition, _usedAt) = (false, Source.Driver.ReadTicks());
+        var others = Source.Keyless.Others.GetOrAdd(Key, _ => []);
 
-        if (CountOthers(1) > MaxOutsidePartitions)
+        lock (others)
         {
-            CountOthers(-1);
-            throw SharedCount($"More than {MaxOutsidePartitions} limiters");
+            others.RemoveAll(other => other.IsDisposed || _usedAt - other._usedAt > UnusedTime.Ticks);
+            others.Add(
+                others.Count < MaxOutsidePartitions
+                    ? this
+                    : throw SharedCount($"More than {MaxOutsidePartitions} limiters")
+            );
         }
     }
 
@@ -62,6 +70,7 @@ internal sealed class KeylessLimiter : CreatedLimiter
     protected override void Require(int permitCount)
     {
         base.Require(permitCount);
+        _usedAt = Source.Driver.ReadTicks();
 
         if ((_isWholePartition ??= !Callers.IsChain()) && ClaimCount() != this)
         {
@@ -72,12 +81,6 @@ internal sealed class KeylessLimiter : CreatedLimiter
     protected override void Dispose(bool disposing)
     {
         Source.Keyless.Partitions.TryRemove(new(Key, this));
-
-        if (Interlocked.Exchange(ref _isAmongOthers, false))
-        {
-            CountOthers(-1);
-        }
-
         base.Dispose(disposing);
     }
 
@@ -85,9 +88,6 @@ internal sealed class KeylessLimiter : CreatedLimiter
         new(
             $"{users} of the rate limit {Source.Limit.Name} were created without a key, so all would share one count. Pass each one's key to the Create method, as in CreateFixedWindowLimiter(key, options). If they should share the count, pass \"\" as the key."
         );
-
-    private int CountOthers(int change) =>
-        Source.Keyless.Others.AddOrUpdate(Key, change, (_, count) => count + change);
 
     /// <summary>Returns the partition that has the count, which is this partition unless another is in use.</summary>
     private KeylessLimiter ClaimCount() =>
