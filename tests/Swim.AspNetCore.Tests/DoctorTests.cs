@@ -80,6 +80,25 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    public void A_member_that_only_peers_list_as_down_is_a_problem_until_it_is_removed()
+    {
+        var crashed = FakeCluster.IdentityOf(9);
+        Assert.Contains($"{crashed.EndPoint}", Assert.Single(DownMembers()));
+
+        _cluster.Remove(crashed);
+        Assert.Empty(DownMembers());
+
+        IEnumerable<string> DownMembers() =>
+            new DoctorVerdict(_cluster.Snapshot, [], new Dictionary<NodeIdentity, CheckupReport>())
+            {
+                Missed = [new(crashed, 0, MemberStatus.Down, null)],
+            }
+                .View()
+                .Problems.Where(problem => problem.Id == DoctorVerdict.MemberDown)
+                .SelectMany(problem => problem.At);
+    }
+
+    [Fact]
     public void Blocked_UDP_explains_a_lost_link_and_a_missing_report()
     {
         var reports = Reports(

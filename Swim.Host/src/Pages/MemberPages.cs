@@ -231,7 +231,7 @@ internal sealed class MemberPages
         var snapshot = _cluster.Snapshot;
         var down = _calls.SilentMembers[name].Select(member => PageMember.Of(snapshot, member));
         return down.Order(PageOrder.OfMembers).ToList() is [_, ..] members
-            ? PageDocument.Absent(page, members)
+            ? PageDocument.Absent(page, members, PageMember.Of(snapshot, snapshot.Identity))
             : page;
     }
 

@@ -29,13 +29,14 @@ internal static class PageDocument
         );
 
     /// <summary>Adds the trouble to a page that all members with its feature are down.</summary>
-    public static JsonObject Absent(JsonObject page, List<PageMember> down)
+    public static JsonObject Absent(JsonObject page, List<PageMember> down, PageMember reader)
     {
         var members = down is [var only]
             ? $"{only} is"
             : $"{down[0]} and {Counted(down.Count - 1, "other")} are";
         var text = $"All members that use this feature are absent: {members} down.";
         page["isUsed"] = true;
+        page["readAt"] ??= reader.ToJson();
         page["troubles"]!.AsArray().Insert(0, Of(new PageTrouble(PageTone.Bad, text)));
         return page;
     }

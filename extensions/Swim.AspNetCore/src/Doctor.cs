@@ -59,6 +59,7 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
         List<NodeIdentity> asked = [before.Identity, .. MemberSample.Of(before, MaxAsked - 1)];
         var reports = new Dictionary<NodeIdentity, CheckupReport>();
         var testingHttp = Task.WhenAll(asked.Select(member => TestHttpAsync(before, member)));
+        var gathering = new BeliefGathering(cluster, clock).ReadAsync(null, CancellationToken.None);
 
         try
         {
@@ -102,8 +103,12 @@ internal sealed class Doctor(ISwimCluster cluster, TimeProvider clock)
             }
         }
 
+        var missed = MissedMembers.Of(await gathering.ConfigureAwait(false), cluster.Snapshot);
         Volatile.Write(ref _endedAt, clock.GetTimestamp());
-        return new DoctorVerdict(cluster.Snapshot, asked, reports, cluster.IsJoining).View();
+        return new DoctorVerdict(cluster.Snapshot, asked, reports, cluster.IsJoining)
+        {
+            Missed = [.. missed],
+        }.View();
     }
 
     /// <summary>Has a member test the HTTP ports to which it forwards requests. Returns null if the member does not offer that test.</summary>

@@ -55,6 +55,9 @@ internal sealed class DoctorVerdict(
     private const int MaxDownListed = 32;
     private const FailedCarriers Both = FailedCarriers.Udp | FailedCarriers.Tcp;
 
+    /// <summary>The members that only peers list as down.</summary>
+    public IReadOnlyList<MemberRecord<NodeIdentity>> Missed { get; init; } = [];
+
     public DoctorView View()
     {
         // A failed link says nothing about firewalls if its target has since been declared down or has left.
@@ -197,6 +200,9 @@ internal sealed class DoctorVerdict(
         var down = snapshot
             .MembershipState.Select(record => record.Identity)
             .Where(member => snapshot.StandingOf(member) == Standing.Silent)
+            .Concat(
+                Missed.Where(record => !snapshot.IsCoveredByRemoval(record)).Select(record => record.Identity)
+            )
             .Take(MaxDownListed)
             .Select(snapshot.Describe)
             .ToList();

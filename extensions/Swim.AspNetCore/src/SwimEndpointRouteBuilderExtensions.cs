@@ -13,7 +13,7 @@ public static class SwimEndpointRouteBuilderExtensions
     /// <summary>
     /// Maps the dashboard page and its JSON endpoints for the member that is registered as
     /// <see cref="ISwimCluster"/>. Outside Development, the dashboard is closed until you require
-    /// authorization or set a <see cref="SwimDashboardOptions.ControlToken"/>.
+    /// a policy or a role, or set a <see cref="SwimDashboardOptions.ControlToken"/>.
     /// </summary>
     /// <param name="endpoints">The application to map the dashboard into.</param>
     /// <param name="pattern">The path of the page, such as <c>/swim</c>; the JSON is below it.</param>
@@ -26,8 +26,8 @@ public static class SwimEndpointRouteBuilderExtensions
     /// The JSON routes are below the page, such as <c>GET members</c>, <c>GET stream</c> (server-sent events)
     /// and <c>POST leave</c>. The package's README lists them all. The member is resolved when the application
     /// has started, and followed until the application stops. A request passes if the endpoints require
-    /// authorization, if it has the token, if it comes from this machine in Development, or if the member
-    /// acknowledges the check <c>open-dashboard</c>. Others get status 403. A fallback policy does not count.
+    /// a policy or a role, if it has the token, or if the member acknowledges the check <c>open-dashboard</c>. In
+    /// Development, a member on loopback that has no token also admits this machine. Others get status 403.
     /// </remarks>
     public static IEndpointConventionBuilder MapSwim(
         this IEndpointRouteBuilder endpoints,
