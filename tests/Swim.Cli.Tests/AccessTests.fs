@@ -173,7 +173,8 @@ let private tokens: Test list =
                 [
                     $"--agent http://ann:s3cret@{closed.LocalEndPoint}"
                     "--agent ann:s3/cret@host:99999"
-                    "--agent ftp://host#token=s3cret"
+                    "--agent ftp://host#token=a+s3-cret="
+                    "--agent ftp://ann@corp:s3cret@host"
                     "https://ann:s3cret@host"
                 ] do
                 let error = (Tool.run $"members {typed}").Error

@@ -23,6 +23,7 @@ public sealed class SlipTests : IDisposable
     [InlineData("SWIM_KEYS_FILE=FILE", "No member reads SWIM_KEYS_FILE")]
     [InlineData("Swim.Keys.0=" + Key, "No member reads Swim.Keys.0")]
     [InlineData("SWIM_KEYS=other|Swim:Keys=" + Key, "No member reads SWIM_KEYS")]
+    [InlineData("SWIM_KEY=other|Swim:Keys=" + Key, "No member reads SWIM_KEY. Did you mean Swim__Keys")]
     [InlineData("Swim:Bind=eth0", "set Bind to :7946 and Advertise to eth0")]
     public async Task What_would_cost_keys_or_a_file_stops_the_start(string settings, string message)
     {

@@ -51,8 +51,8 @@ module Fail =
 
     /// The reason without the password or the token of a URL that it quotes, because the error may go to a log.
     let private withoutSecrets (reason: string) : string =
-        let withoutPassword = Regex.Replace(reason, @"(?<=://|['\s])[^\s':/@]+:(?!//)\S*@", "...@")
-        Regex.Replace(withoutPassword, @"(?<=#token=)\w+", "...")
+        let withoutPassword = Regex.Replace(reason, @"(?<=://|['\s])[^\s':/]+:(?!//)\S*@", "...@")
+        Regex.Replace(withoutPassword, @"(?<=#token=)[^\s']+", "...")
 
     /// Writes to stderr why the command ended, and returns its exit code.
     let report (error: exn) : int =
