@@ -219,7 +219,10 @@ internal sealed partial class GuideRun(
         }
 
         RequireSuccess(
-            await shell.RunOutsideAsync($"dotnet build {run.Groups["project"]} -warnaserror", where)
+            await shell.RunOutsideAsync(
+                $"dotnet build {run.Groups["project"]} -p:TreatWarningsAsErrors=true -p:MSBuildTreatWarningsAsErrors=true",
+                where
+            )
         );
         return command.Replace("dotnet run", "dotnet run --no-build");
     }
