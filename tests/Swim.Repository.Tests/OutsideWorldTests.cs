@@ -142,6 +142,7 @@ public sealed class OutsideWorldTests
             "Swim.Yarp/Affinity",
             "Swim.Yarp/Arrival",
             "Swim.Yarp/Hosting",
+            "Swim.Yarp/Options",
             "Swim.Yarp/Owners",
             "Swim.Yarp/Sending",
             "Swim.Yarp/Tickets",
