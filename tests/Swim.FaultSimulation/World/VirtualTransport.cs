@@ -81,6 +81,11 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         {
             Fail(to, use, seconds: 0.001, new(to, use.Purpose, DialEnd.Rejected, "rejected by a firewall"));
         }
+        else if (receiver is { IsRunning: false, HasSidecar: true, RejectsTcp: false } && !Machine.RejectsTcp)
+        {
+            // The sidecar accepts the connection, and closes it when the member's port refuses.
+            Fail(to, use, seconds: 0.001, dial: null);
+        }
         else if (
             receiver is not { IsRunning: true, Options.Streams: true, RejectsTcp: false }
             || Machine.RejectsTcp
