@@ -12,6 +12,7 @@ public sealed class ExtensionApiTests
         "IMemberHealthCheck",
         "MemberContexts",
         // These types are values of the view, or read a snapshot.
+        "AwaitedVerdict",
         "KnownSeeds",
         "Leaving",
         "MemberNames",

@@ -93,7 +93,7 @@ Conclude ==
        ELSE me' = NoteFailure(me, answer = "nack", FALSE) /\ UNCHANGED hasAnswered
     /\ UNCHANGED <<world, probes, outlived>>
 
-(* R16.10: what the host demands before it reports.  PortChecks.CheckCrashed *)
+(* R16.10: what the host demands before it reports.  Verdicts.HasCrashed     *)
 CheckCrashed == PortLooksClosed /\ (On("stream") => StreamIsRefused)
 
 Report ==

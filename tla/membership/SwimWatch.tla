@@ -85,7 +85,7 @@ Exit ==
 -----------------------------------------------------------------------------
 (* The hosts of the watcher and the helper *)
 
-(* CrashWatch.Examine *)
+(* Judge.Examine *)
 Examine(member, isDue) == stage' = IF isDue THEN [stage EXCEPT ![member] = "ping"] ELSE stage
 
 (* SuccessorWatch.OnEnded *)
@@ -95,7 +95,7 @@ Read ==
     /\ Examine("watcher", On("R14.13") /\ Head(wire) = "end" /\ view["watcher"].st # "left")
     /\ UNCHANGED <<world, request>>
 
-(* CrashWatch.Accepted *)
+(* Judge.Accepted *)
 Help ==
     /\ request /\ request' = FALSE
     /\ view' = [view EXCEPT !["helper"] = HearRequest(@, TRUE, TRUE)]
@@ -107,12 +107,12 @@ Advance(member, now, next, isSignOfLife) ==
     /\ stage[member] = now
     /\ stage' = [stage EXCEPT ![member] = IF isSignOfLife THEN "idle" ELSE next]
 
-(* CrashWatch.Advance *)
+(* Judge.Advance *)
 Ping(member) ==
     /\ Advance(member, "ping", "udp", On("ping") /\ target \in {"running", "left"} /\ DatagramsPass(member))
     /\ UNCHANGED <<world, wire, request, view>>
 
-(* R16.10.  PortChecks.CheckBoth *)
+(* R16.10.  Judge.CheckCrash *)
 CheckUdp(member) ==
     /\ Advance(member, "udp", "tcp", On("udp") /\ ~PortLooksClosed(member))
     /\ UNCHANGED <<world, wire, request, view>>
@@ -121,7 +121,7 @@ CheckTcp(member) ==
     /\ Advance(member, "tcp", "closed", On("tcp") /\ ~StreamIsRefused(member))
     /\ UNCHANGED <<world, wire, request, view>>
 
-(* CrashWatch.Conclude *)
+(* Verdicts.HasCrashed *)
 Report(member) ==
     /\ Advance(member, "closed", "idle", FALSE)
     /\ view' = [view EXCEPT ![member] = IF member = "helper" THEN PortClosed(@) ELSE SuspectCrash(@, hasHelper)]

@@ -60,11 +60,8 @@ internal interface IMemberContext
 
     PeerState StateOf(NodeIdentity process);
 
-    /// <summary>Starts a check of a silent member's port. If the port is closed, <see cref="MemberView.Silences"/> says so later.</summary>
-    void CheckPortOf(NodeIdentity process);
-
-    /// <inheritdoc cref="LostMembers.Inquire"/>
-    void InquireAbout(NodeIdentity process);
+    /// <summary>Has the member look for a verdict on a silent process, which the <see cref="View"/> shows later. The caller repeats the call while it waits.</summary>
+    void Await(AwaitedVerdict verdict, NodeIdentity process);
 
     /// <summary>Wraps a logger, so that it adds the names of members, escapes control codes, and never makes a caller wait.</summary>
     ILogger CreateLogger(ILogger logger);

@@ -55,11 +55,11 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     public Reach Reach { get; init; }
 
-    /// <summary>The peers that this member has known as active, and that are Down without having left.</summary>
+    /// <inheritdoc cref="SignTable.Silences"/>
     public IReadOnlyDictionary<NodeIdentity, MemberSilence> Silences { get; init; } =
         ImmutableDictionary<NodeIdentity, MemberSilence>.Empty;
 
-    /// <inheritdoc cref="LostMembers.All"/>
+    /// <inheritdoc cref="SignTable.Lost"/>
     public IReadOnlySet<NodeIdentity> Lost { get; init; } = ImmutableHashSet<NodeIdentity>.Empty;
 
     /// <summary>The processes that have left lately. The snapshot forgets a leave when another process takes the address.</summary>

@@ -63,9 +63,6 @@ internal abstract record Finding
     /// <summary>The system did not send a datagram to a member, or the machine of that one refused a connection.</summary>
     public sealed record SocketFault(EvidenceKind Kind, NodeIdentity Member) : Finding;
 
-    /// <summary>R14.13: the machine of a member that others have declared Down refused a connection.</summary>
-    public sealed record DownMemberRefused(NodeIdentity Member) : Finding;
-
     /// <summary>R16.9: frames for that member may not have arrived. A request is worth repeating from <paramref name="RetryAt"/> on, by the member's clock.</summary>
     public sealed record StreamFailed(NodeIdentity Member, long RetryAt) : Finding;
 

@@ -16,6 +16,8 @@ internal sealed partial class HostedMember : IGuardedMember
 
     public PeerPaths Paths => field ??= new(this);
 
+    public Judge Judge => field ??= new(this);
+
     private Referrals Referrals => field ??= new(this);
 
     public void ReceiveDatagram(Moment now, ReadOnlySpan<byte> envelope, NodeIdentity source)

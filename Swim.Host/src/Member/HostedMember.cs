@@ -106,7 +106,11 @@ internal sealed partial class HostedMember
         _features =
         [
             new MembershipLog(this),
+            // The watch among the paths precedes the judge, so that an examination begins in the same tick.
             .. Paths.Features,
+            Judge.Table,
+            Judge.Ports,
+            Judge,
             Referrals,
             new NewsRelay(this),
             .. features.OfType<Feature>(),

@@ -14,8 +14,8 @@ namespace Swim.Host;
 /// </para>
 /// <para>
 /// <b>The life of a channel.</b> <see cref="ChannelDialer"/> connects, <see cref="Handshakes"/> resumes the channel, <see cref="Heartbeats"/> keeps
-/// the connection alive, and <see cref="ConnectionTable"/> closes it. <see cref="EndEvidence"/> then collects evidence that the other process has
-/// ended. <see cref="ChannelTable"/> decides when that process has vanished, and has <see cref="MessageLosses"/> drop the messages for it.
+/// the connection alive, and <see cref="ConnectionTable"/> closes it. <see cref="Closures"/> then asks the member's judge whether the other
+/// process has ended. <see cref="ChannelTable"/> decides when that process has vanished, and has <see cref="MessageLosses"/> drop the messages for it.
 /// <see cref="GracefulStop"/> announces this process's shutdown with a farewell record.
 /// </para>
 /// <para>
@@ -27,7 +27,7 @@ namespace Swim.Host;
 /// <para>
 /// <b>Threads.</b> The driver makes each call under one lock, on the thread of a caller, of the sockets, of the timer or of its serial queue.
 /// No call blocks, and no effect calls back synchronously. But a record for this process itself is read within the call that appends it.
-/// <see cref="MessengerFeed"/> and <see cref="EndWatch"/> run in the member's loop and only post here, so a flood of messages delays no probe.
+/// <see cref="MessengerFeed"/> and the <see cref="Judge"/> run in the member's loop and only post here, so a flood of messages delays no probe.
 /// </para>
 /// <para><b>Invariants.</b></para>
 /// <list type="bullet">
@@ -54,7 +54,7 @@ internal sealed class Messenger
         Heartbeats = new(this);
         Handshakes = new(this, _state);
         Dialer = new(this, _state);
-        Evidence = new(this, _state);
+        Closures = new(this, _state);
         Writer = new(this, _state);
         Reader = new(this, _state);
         Transmissions = new(this, _state);
@@ -78,7 +78,7 @@ internal sealed class Messenger
 
     public ChannelDialer Dialer { get; }
 
-    public EndEvidence Evidence { get; }
+    public Closures Closures { get; }
 
     public RecordWriter Writer { get; }
 

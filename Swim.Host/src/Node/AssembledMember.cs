@@ -52,7 +52,8 @@ internal sealed class AssembledMember
         var copies = new AgelessCopies(Member, Handovers.Sender.SendIfDatagram);
         Handovers.Gossiped += copies.NoteGossip;
         MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
-        EndWatch = new EndWatch(Member, world.PostToMessenger);
+        Member.Judge.Judged = (closure, fate) =>
+            world.PostToMessenger(messenger => messenger.Closures.Examined(closure, fate));
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
         var checkup = new Checkup(Member, Diagnosis.Hints, world.Checks.ReadAdvice);
         Member.Start([
@@ -70,12 +71,9 @@ internal sealed class AssembledMember
             new Arrival(Member),
             Joiner,
             dialer,
-            Joiner is null ? null : new SeedPortCheck(Member),
             Admitter = new(Member, SeedReach),
             options.HasKeys ? null : new MergeWarning(Member),
             new ReverseJoin(Member),
-            Silent = new(Member),
-            Lost = new(Member, Silent),
             JoinRequests = new(Member),
             Removed = new(Member),
             Member.Networks.IsLimited ? new OutsiderHint(Member, Diagnosis.Hints) : null,
@@ -91,7 +89,6 @@ internal sealed class AssembledMember
                 : null,
             options.RecordingPath is null ? null : new NodeRecorder(Member, wire, world.OpenRecording),
             MessengerFeed,
-            EndWatch,
             new PathFeed(Member, world.PostToMessenger),
             ExtensionFeed,
             world.Watcher,
@@ -115,10 +112,7 @@ internal sealed class AssembledMember
     public TcpHints TcpHints { get; }
 
     public MessengerFeed MessengerFeed { get; }
-    public SilentMembers Silent { get; }
-    public LostMembers Lost { get; }
     public Admitter Admitter { get; }
-    public EndWatch EndWatch { get; }
     public ExtensionFeed ExtensionFeed { get; }
     public Handovers Handovers { get; }
     public JoinRequests JoinRequests { get; }

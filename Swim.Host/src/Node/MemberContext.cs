@@ -243,9 +243,7 @@ internal sealed class MemberContext : IMemberContext
     public PeerState StateOf(NodeIdentity process) =>
         new(Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));
 
-    public void CheckPortOf(NodeIdentity process) => _member?.CheckPortOf(process);
-
-    public void InquireAbout(NodeIdentity process) => _member?.InquireAbout(process);
+    public void Await(AwaitedVerdict verdict, NodeIdentity process) => _member?.Await(verdict, process);
 
     public ILogger CreateLogger(ILogger logger) =>
         new NamingLog(_scheduler.Queue(logger))

@@ -31,8 +31,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
                 | (reach.AwaitsAdmission ? Reach.AwaitsAdmission : Reach.Normal)
                 | (reach.AreOthersGone ? Reach.OthersGone : Reach.Normal)
                 | (snapshot.IsCallingRoll ? Reach.CallingRoll : Reach.Normal),
-            Silences = parts.Silent.All,
-            Lost = parts.Lost.All,
+            Silences = Member.Judge.Table.Silences,
+            Lost = Member.Judge.Table.Lost,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
             AwaitsSync = parts.Handovers.Joining.AwaitsSync,
             Seeds = Member.Seeds.Known,
@@ -49,9 +49,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     /// <summary>Notifies the extensions of all changes from now on.</summary>
     public void Feed(AttachedExtensions extensions) => parts.ExtensionFeed.Begin(extensions, ReadView);
 
-    public void CheckPortOf(NodeIdentity process) => post(() => parts.Silent.CheckPort(process));
-
-    public void InquireAbout(NodeIdentity process) => post(() => parts.Lost.Inquire(process));
+    public void Await(AwaitedVerdict verdict, NodeIdentity process) =>
+        post(() => Member.Judge.Await(verdict, process));
 
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow());

@@ -148,9 +148,6 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
         }
     }
 
-    /// <summary>When the latest probe began, by the monotonic clock. <see cref="SwimProbe.StartedAt"/> is a time of day, which may jump.</summary>
-    public long ProbeBeganAt => _probe.Timestamp;
-
     public void ProbeStarted() => _probe = (clock.GetTimestamp(), clock.GetUtcNow(), 0);
 
     public void ProbeEnded(NodeIdentity target, ProbeResult result)

@@ -143,7 +143,7 @@ public sealed class CacheTrustTests : CacheTest
         Read(15);
         Assert.NotEqual(
             Fate.Ended,
-            caches[0].Process.Messages.Logic.Evidence.FateOf(caches[2].Machine.Identity)
+            caches[0].Process.Messages.Logic.Closures.FateOf(caches[2].Machine.Identity)
         );
         Assert.NotEmpty(caches[0].Clearings);
     }

@@ -140,7 +140,7 @@ internal sealed class VirtualSocket(VirtualCluster cluster, VirtualMessenger own
             }
             else
             {
-                messenger.Evidence.Disconnected(Connection, end);
+                messenger.Closures.Disconnected(Connection, end);
             }
         });
 

@@ -59,21 +59,6 @@ public sealed class PeerEndStateTests
     }
 
     [Fact]
-    public void A_process_that_was_heard_stays_so_until_the_next_connection()
-    {
-        var closure = OpenAndReset();
-        _signs.TryApplyVerdict(closure, Fate.Ended);
-        _signs.TryApplyVerdict(closure, Fate.Heard);
-        Assert.False(_signs.HasEnded);
-
-        Assert.True(_signs.TryApplyVerdict(closure, Fate.Ended));
-        Assert.Equal(Fate.Heard, _signs.Verdict);
-
-        _signs.TryApplyVerdict(OpenAndReset(), Fate.Ended);
-        Assert.True(_signs.HasEnded);
-    }
-
-    [Fact]
     public void An_open_connection_clears_the_signs()
     {
         _signs.TryApplyVerdict(OpenAndReset(), Fate.Ended);

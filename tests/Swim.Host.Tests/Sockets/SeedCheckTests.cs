@@ -34,10 +34,14 @@ public sealed class SeedCheckTests : NodeTests
     private static Task<SeedPorts> CheckAsync(SwimNode asker, IPEndPoint seed)
     {
         var ports = new TaskCompletionSource<SeedPorts>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var paths = Private.Read<AssembledMember>(asker, "_parts").Member.Paths;
+        var judge = Private.Read<AssembledMember>(asker, "_parts").Member.Judge;
         Private
             .Read<NodeLoop>(asker, "_loop")
-            .Post(() => paths.CheckSeed(NodeIdentity.Unknown(seed), ports.SetResult));
+            .Post(() =>
+                judge.CheckSeeds([NodeIdentity.Unknown(seed)], one =>
+                    ports.SetResult(judge.PortsOf(one)!.Value)
+                )
+            );
         return ports.Task.WaitAsync(Deadline.Token);
     }
 }

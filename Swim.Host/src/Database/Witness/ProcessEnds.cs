@@ -72,7 +72,7 @@ internal sealed class ProcessEnds(IMemberContext member)
         return !IsStrict
             && row is not { IsRenewed: true }
             && view.Snapshot!.StandingOf(process) != Standing.Active
-            && (view.Lost.Contains(process) || UnrenewedFor(process, row, view) >= LostMembers.EvidenceTime);
+            && (view.Lost.Contains(process) || UnrenewedFor(process, row, view) >= Verdicts.EvidenceTime);
     }
 
     /// <summary>Asks the seeds, the machine and the witness about a silent process.</summary>
@@ -80,7 +80,7 @@ internal sealed class ProcessEnds(IMemberContext member)
     {
         if (!IsStrict)
         {
-            member.InquireAbout(process);
+            member.Await(AwaitedVerdict.Lost, process);
             _witness.Watch();
         }
     }

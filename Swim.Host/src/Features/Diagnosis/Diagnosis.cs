@@ -14,6 +14,9 @@ internal sealed class Diagnosis : Feature
     // Linux has the lowest of the usual systems.
     private const int FirstEphemeralPort = 32768;
 
+    // The most members that are asked at once why they are Down.
+    private const int MaxDials = 32;
+
     // So long after this member first knew another one, it has heard of its earlier generation.
     private static readonly TimeSpan Arrival = TimeSpan.FromMinutes(1);
 
@@ -24,6 +27,7 @@ internal sealed class Diagnosis : Feature
     private long? _arrivedAt;
     private ulong _generation;
     private long _expectsOthersUntil = long.MinValue;
+    private int _dials;
 
     public Diagnosis(HostedMember member, SeedReach seeds)
     {
@@ -71,9 +75,6 @@ internal sealed class Diagnosis : Feature
             case Finding.Notice { Source.Port: not 0 } notice:
                 Joining.HandleNotice(notice.Content, notice.Source);
                 break;
-            case Finding.DownMemberRefused refused:
-                Evidence.Note(EvidenceKind.OwnConnectionRefused, Self, refused.Member);
-                break;
             // Seeds and Down members are asked without end, and would fill the log.
             case Finding.SocketFault fault
                 when _member.Snapshot.TryGetMember(fault.Member, out var record) && record.IsActive:
@@ -115,6 +116,19 @@ internal sealed class Diagnosis : Feature
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
+        if (
+            occurred is
+            {
+                Kind: SwimEventKind.MemberDown,
+                Cause: ChangeCause.Gossip,
+                HasAfter: true,
+                After.HasLeft: false
+            }
+        )
+        {
+            DialDown(occurred.Identity);
+        }
+
         switch (occurred.Kind)
         {
             case SwimEventKind.Active or SwimEventKind.Defunct:
@@ -149,6 +163,29 @@ internal sealed class Diagnosis : Feature
     {
         LookAtClock();
         _lengths.Probed(probe);
+    }
+
+    /// <summary>
+    /// R14.13: connects once to a member that others have declared Down, because their news does not say why. The UDP port is not checked, because that would
+    /// use up the ICMP errors that the judge needs.
+    /// </summary>
+    private void DialDown(NodeIdentity target)
+    {
+        if (_dials == MaxDials || !_member.Judge.DetectsCrashes || !_member.Networks.Allows(target))
+        {
+            return;
+        }
+
+        _dials++;
+        _member.Judge.Ports.CheckTcp(new Signs(target), end =>
+        {
+            _dials--;
+
+            if (end == DialEnd.Refused)
+            {
+                Evidence.Note(EvidenceKind.OwnConnectionRefused, Self, target);
+            }
+        });
     }
 
     /// <summary>R23.2: once all others have left or were removed, their silence is no sign that this member is cut off.</summary>

@@ -11,6 +11,9 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
 
     private static readonly TimeSpan ReviewPeriod = TimeSpan.FromMilliseconds(500);
 
+    // Instances that start together get this long to open their ports. It is also the time between two checks of a seed's ports.
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1.5);
+
     // Limits the reviews in a large group that starts together, because each review reads all seeds.
     private static readonly TimeSpan ReviewDelay = TimeSpan.FromMilliseconds(10);
 
@@ -20,6 +23,7 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
         member.Seeds.AloneAt
     );
     private readonly List<Action> _waiting = [];
+    private long _checkAt = member.Clock.After(CheckPeriod);
     private bool _hasJoinedAdmitted;
     private bool _hasFetched;
     private bool _hasSeenMark;
@@ -123,10 +127,21 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
 
         if (next != Admission.Admitted)
         {
-            DueAt = Math.Min(
-                member.Clock.After(ReviewPeriod),
-                isDue ? MemberClock.Never : _discoverableUntil
+            CheckSeedsIfDue();
+            var dueAt = Math.Min(member.Clock.After(ReviewPeriod), _checkAt);
+            DueAt = isDue ? dueAt : Math.Min(dueAt, _discoverableUntil);
+        }
+    }
+
+    private void CheckSeedsIfDue()
+    {
+        if (member.Clock.Now >= _checkAt)
+        {
+            _checkAt = member.Clock.After(CheckPeriod);
+            var unmet = Seeds.Others.Where(seed =>
+                !member.IsActive(seed) && Seeds.StateOf(seed) == SeedState.Direct
             );
+            member.Judge.CheckSeeds(unmet, Seeds.NoteChecked);
         }
     }
 

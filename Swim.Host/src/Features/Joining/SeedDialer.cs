@@ -9,7 +9,7 @@ internal sealed class SeedDialer(HostedMember member) : Feature
     // Where datagrams get through a local network, the answer comes sooner, and no connection is opened in vain.
     private static readonly TimeSpan DatagramHeadStart = TimeSpan.FromMilliseconds(5);
 
-    // SeedPortCheck has first checked the port by then.
+    // The judge has first checked the port by then.
     private static readonly TimeSpan RedialTime = TimeSpan.FromSeconds(1.6);
     private static readonly TimeSpan RedialPause = TimeSpan.FromMilliseconds(50);
 

@@ -77,7 +77,7 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
         && (Seeds.StateOf(address) == SeedState.Self || HasLedToPeer(address));
 
     private bool IsClosedElsewhere(NodeIdentity address) =>
-        Seeds.EntryOf(address)?.Ports == SeedPorts.Closed
+        member.Judge.PortsOf(address) == SeedPorts.Closed
         && !System.Net.IPAddress.IsLoopback(address.EndPoint.Address)
         && address.AddressBits != member.Identity.AddressBits;
 
@@ -92,19 +92,19 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
     private ListedSeed SeedAt(NodeIdentity address) => new($"{address.EndPoint}", StandingAt(address));
 
     private SeedStanding StandingAt(NodeIdentity address) =>
-        (Seeds.MemberAt(address), Seeds.EntryOf(address)) switch
+        (Seeds.MemberAt(address), Seeds.EntryOf(address), member.Judge.PortsOf(address)) switch
         {
-            ({ IsActive: true } peer, _) => IsWilling(peer.Identity)
+            ({ IsActive: true } peer, _, _) => IsWilling(peer.Identity)
                 ? SeedStanding.Willing
                 : SeedStanding.Waiting,
             _ when MemberRemovals.IsRemovedAt(member.Snapshot, address) => SeedStanding.Vacant,
-            (_, { State: SeedState.Self }) => SeedStanding.LeadsBack,
-            (_, { State: SeedState.Alias or SeedState.Balancer }) => SeedStanding.Silent,
-            (_, { Ports: SeedPorts.Closed }) => Infers ? SeedStanding.Vacant : SeedStanding.SeemsVacant,
-            (_, { HasRefused: true }) => SeedStanding.Refusing,
-            (_, { Ports: SeedPorts.Rejected }) => SeedStanding.Firewalled,
-            ({ HasLeft: true }, _) => SeedStanding.Vacant,
-            (_, { Ports: not null }) => SeedStanding.Silent,
+            (_, { State: SeedState.Self }, _) => SeedStanding.LeadsBack,
+            (_, { State: SeedState.Alias or SeedState.Balancer }, _) => SeedStanding.Silent,
+            (_, _, SeedPorts.Closed) => Infers ? SeedStanding.Vacant : SeedStanding.SeemsVacant,
+            (_, { HasRefused: true }, _) => SeedStanding.Refusing,
+            (_, _, SeedPorts.Rejected) => SeedStanding.Firewalled,
+            ({ HasLeft: true }, _, _) => SeedStanding.Vacant,
+            (_, _, not null) => SeedStanding.Silent,
             _ => member.Networks.Allows(address) ? SeedStanding.Unchecked : SeedStanding.Silent,
         };
 

@@ -45,9 +45,7 @@ internal sealed class PeerPaths : Feature
 
     private readonly HostedMember _member;
     private readonly PathTable _table = new();
-    private readonly PortChecks _ports;
     private readonly LongPacketTrials _trials;
-    private readonly CrashWatch _crashes;
     private readonly Watchers _watchers;
     private readonly Queue<(NodeIdentity To, StreamPurpose? Over)> _pings = [];
     private readonly HashSet<NodeIdentity> _unsent = [];
@@ -57,17 +55,14 @@ internal sealed class PeerPaths : Feature
     public PeerPaths(HostedMember member)
     {
         _member = member;
-        _ports = new(member, this, _table);
         _trials = new(member, _table);
-        _crashes = new(member, _ports);
         _watchers = new(member);
-        Watch = new(member, _crashes);
+        Watch = new(member);
     }
 
     public SuccessorWatch Watch { get; }
 
-    // The watch precedes the checks of crashes, so that an examination begins in the same tick.
-    public Feature[] Features => [this, _ports, _trials, _watchers, Watch, _crashes];
+    public Feature[] Features => [this, _trials, _watchers, Watch];
 
     /// <summary>Whether no datagram has come for a long time. The others may also be gone, or cut off.</summary>
     public bool HearsNoDatagrams => !HeardDatagramShortlyBefore(Now);
@@ -81,14 +76,16 @@ internal sealed class PeerPaths : Feature
     public bool PassesDatagrams(NodeIdentity other) =>
         _table.Find(other) is not { Dials.Any: false } path || !IsBlocked(path);
 
-    /// <inheritdoc cref="PortChecks.CheckEnded"/>
-    public void CheckEnded(NodeIdentity other, Action ended) => _ports.CheckEnded(other, ended);
+    /// <inheritdoc cref="PeerPath.IsTcpRejected"/>
+    public bool IsTcpRejected(NodeIdentity other) => _table.Find(other) is { IsTcpRejected: true };
 
-    /// <inheritdoc cref="PortChecks.CheckPort"/>
-    public void CheckPort(NodeIdentity other, Action<PortVerdict> judged) => _ports.CheckPort(other, judged);
-
-    /// <inheritdoc cref="PortChecks.CheckSeed"/>
-    public void CheckSeed(NodeIdentity seed, Action<SeedPorts> judged) => _ports.CheckSeed(seed, judged);
+    /// <summary>Records that an address has left a request unanswered, so that its packets are also sent over a stream.</summary>
+    public PeerPath NoteUnanswered(NodeIdentity other)
+    {
+        var path = _table.FindOrAdd(other);
+        path.OnUnansweredRequest();
+        return path;
+    }
 
     /// <summary>
     /// R16.10: returns whether a closed port can be believed. Where datagrams do not pass, the port of a running member may be reported as closed.
@@ -140,7 +137,6 @@ internal sealed class PeerPaths : Feature
         if (failure.End == DialEnd.Refused)
         {
             path?.OnRefusal(Now);
-            _ports.OnConnectionRefused();
             _member.Notice(new Finding.SocketFault(EvidenceKind.OwnConnectionRefused, other));
         }
 

@@ -28,9 +28,6 @@ internal sealed class SeedEntry(NodeIdentity address)
     // How many datagrams in a row must be lost before UDP counts as blocked. By then a block is more likely than dead instances behind the address.
     private const int LossesOfBlock = 10;
 
-    // A machine limits its ICMP errors, so a check without an answer leaves a closed port standing for this long.
-    private static readonly TimeSpan AnswerLifetime = TimeSpan.FromSeconds(6);
-
     private readonly HashSet<PacketChannel> _unanswered = [];
     private int _returnsInRow;
     private int _lossesInRow;
@@ -56,30 +53,11 @@ internal sealed class SeedEntry(NodeIdentity address)
     /// <summary>Whether this member and another have met through the address, whichever of them has asked.</summary>
     public bool IsShared { get; set; }
 
-    /// <summary>What the checks of the address's ports have shown; null until a check has ended.</summary>
-    public SeedPorts? Ports { get; private set; }
-
-    /// <summary>When a check has last counted, by the member's clock.</summary>
-    public long CheckedAt { get; private set; }
-
     /// <summary>The channel that is known to work for this address, because a load balancer may forward only UDP or only TCP.</summary>
     public PacketChannel Channel { get; private set; } = PacketChannel.Stream;
 
     /// <summary>Whether the latest requests came back to this member, but too few of them for <see cref="SeedState.Self"/>.</summary>
     public bool MayReachOnlySelf => _returnsInRow is > 0 and < ReturnsOfOwnAddress;
-
-    /// <summary>Only a closed port ends a refusal or a rejection, because the process that is behind it may have a cluster that this member has yet to join.</summary>
-    public void NotePorts(SeedPorts ports, long now)
-    {
-        var isOutdated = now - CheckedAt > AnswerLifetime.Ticks;
-
-        if (ports != SeedPorts.Silent || Ports != SeedPorts.Closed || isOutdated)
-        {
-            Ports = Ports == SeedPorts.Rejected && ports != SeedPorts.Closed ? Ports : ports;
-            CheckedAt = now;
-            HasRefused &= ports != SeedPorts.Closed;
-        }
-    }
 
     /// <summary>
     /// Records a request. If the previous request is still unanswered, it counts as lost and resets the count of returns, because it may have gone to an

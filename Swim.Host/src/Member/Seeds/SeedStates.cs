@@ -190,16 +190,16 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
         }
     }
 
-    /// <summary>Notes what a check of a seed's ports has shown.</summary>
-    public void NotePorts(SeedEntry entry, SeedPorts ports)
+    /// <summary>Notes that the judge has checked a seed's ports. Only a closed port ends a refusal, because the process there may have a cluster.</summary>
+    public void NoteChecked(NodeIdentity address)
     {
-        entry.NotePorts(ports, member.Clock.Now);
+        EntryOf(address)?.HasRefused &= member.Judge.PortsOf(address) != SeedPorts.Closed;
 
         if (
             !WereAllClosed
             && Round is { AreAllKnown: true, Seeds: [_, ..] seeds }
             && member.Life.Now.HasMetNobody
-            && seeds.All(seed => EntryOf(seed)?.Ports == SeedPorts.Closed)
+            && seeds.All(seed => member.Judge.PortsOf(seed) == SeedPorts.Closed)
         )
         {
             WereAllClosed = true;

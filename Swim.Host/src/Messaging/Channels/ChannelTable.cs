@@ -142,7 +142,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
             return;
         }
 
-        if (messenger.Evidence.AwaitsVerdictUntil(channel) is { } until)
+        if (messenger.Closures.AwaitsVerdictUntil(channel) is { } until)
         {
             state.WakeAt(until);
             return;
@@ -153,7 +153,7 @@ internal sealed class ChannelTable(Messenger messenger, MessengerState state)
             channel.BeginAbsence(state.Now);
         }
 
-        messenger.Evidence.ExamineIfLeft(channel);
+        messenger.Closures.ExamineIfLeft(channel);
         var isFinal = channel.HasPeerStopped || standing == Standing.Replaced;
         var mayConnect = standing is Standing.Left or Standing.Unknown && !channel.HasPeerEnded;
         var vanishAt = channel.AbsentSince + (mayConnect ? Leaving.ConnectTime.Ticks : 0);

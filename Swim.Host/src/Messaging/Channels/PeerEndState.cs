@@ -1,10 +1,9 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R20.11: the evidence that the process at the other end of one channel has ended. <see cref="EndEvidence"/> acts on this state.
+/// R20.11: how the connection of one channel has ended, and the judge's latest verdict on that. <see cref="Closures"/> acts on this state.
 /// <list type="bullet">
 /// <item>A verdict other than Unknown belongs to the present <see cref="Closure"/>, so a late verdict on an earlier closure is ignored.</item>
-/// <item>No verdict replaces Heard. Any other verdict may be replaced, because a packet refutes an end.</item>
 /// <item>A closure or a refusal alone does not prove an end, because sidecars and firewalls cause closures and refusals too.</item>
 /// <item>An open connection clears all evidence except <see cref="HasStopped"/>, which is final.</item>
 /// </list>
@@ -19,7 +18,7 @@ internal sealed class PeerEndState(NodeIdentity process)
     /// <summary>When the last open connection has ended.</summary>
     public long EndedAt { get; private set; }
 
-    /// <summary>What <see cref="EndWatch"/> has found out since the closure.</summary>
+    /// <summary>What the <see cref="Judge"/> has found out since the closure.</summary>
     public Fate Verdict { get; private set; }
 
     /// <summary>Whether the other machine has refused a connection since a connection was last open.</summary>
@@ -63,8 +62,7 @@ internal sealed class PeerEndState(NodeIdentity process)
             return false;
         }
 
-        // Heard is kept, because a request that was in flight when the process was heard has begun a new inquiry, which does not know of the packet.
-        Verdict = Verdict == Fate.Heard ? Fate.Heard : verdict;
+        Verdict = verdict;
         return true;
     }
 

@@ -12,13 +12,13 @@ internal interface IChannelSocket
 /// <summary>The side effects that a <see cref="Messenger"/> needs. No method blocks, or calls the messenger back synchronously.</summary>
 internal interface IMessengerEffects
 {
-    /// <summary>Begins to connect. The result comes in <see cref="Handshakes.Connected"/> or <see cref="EndEvidence.Disconnected"/>.</summary>
+    /// <summary>Begins to connect. The result comes in <see cref="Handshakes.Connected"/> or <see cref="Closures.Disconnected"/>.</summary>
     IChannelSocket Connect(ChannelConnection connection, NodeIdentity to);
 
     /// <summary>Asks the member to publish this offer, the list of its message names, in its metadata.</summary>
     void Declare(MemberOffer offer);
 
-    /// <summary>Asks the member to find out whether a process has ended. The verdict comes in <see cref="EndEvidence.Examined"/>.</summary>
+    /// <summary>Asks the member to find out whether a process has ended. The verdict comes in <see cref="Closures.Examined"/>.</summary>
     void Examine(Closure closure);
 
     /// <summary>Tells the member whether TCP to another member connects, is blocked or is stuck.</summary>

@@ -39,7 +39,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     {
         if (connection.Channel is { IsConnected: false } channel)
         {
-            messenger.Evidence.HandshakeFailed(channel, SocketEnd.Failed);
+            messenger.Closures.HandshakeFailed(channel, SocketEnd.Failed);
         }
     }
 
@@ -152,14 +152,14 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         connection.UsesDatagrams == connection.Channel!.Peer.AvoidsTcp;
 
     private bool WantsConnection(PeerChannel channel) =>
-        channel.NeedsConnection || messenger.Evidence.IsClosureUnexplained(channel);
+        channel.NeedsConnection || messenger.Closures.IsClosureUnexplained(channel);
 
     private void DialFirstCarrier(PeerChannel channel)
     {
         // Only active members and those that were connected until now are dialled, so that a stranger cannot make this member connect to a victim.
         var mayDial =
             channel.Peer.Standing == Standing.Active
-            || messenger.Evidence.AwaitsVerdictUntil(channel) is not null;
+            || messenger.Closures.AwaitsVerdictUntil(channel) is not null;
 
         if (channel.Connection is not null || !WantsConnection(channel) || !mayDial)
         {

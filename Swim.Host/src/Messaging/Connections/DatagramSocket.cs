@@ -104,7 +104,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
         else if (segment.Kind == SegmentKind.Close)
         {
-            _port.Messenger.Evidence.Disconnected(_connection, SocketEnd.Closed);
+            _port.Messenger.Closures.Disconnected(_connection, SocketEnd.Closed);
         }
         else if (segment.Kind == SegmentKind.Data)
         {
@@ -126,7 +126,7 @@ internal sealed class DatagramSocket : IChannelSocket
         }
         else if (_sending.Timeouts >= MinTimeouts && Now - _sending.WaitingSince >= BreakTime)
         {
-            _port.Messenger.Evidence.Disconnected(_connection, SocketEnd.Reset);
+            _port.Messenger.Closures.Disconnected(_connection, SocketEnd.Reset);
         }
         else
         {

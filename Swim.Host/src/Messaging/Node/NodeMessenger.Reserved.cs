@@ -10,11 +10,11 @@ internal sealed partial class NodeMessenger
         return new NodeSubscription(this, name, NameOwners.Of(name));
     }
 
-    /// <inheritdoc cref="EndEvidence.FateOf"/>
+    /// <inheritdoc cref="Closures.FateOf"/>
     public Fate FateOf(NodeIdentity process)
     {
         using var scope = Driver.Enter();
-        return scope.Messenger.Evidence.FateOf(process);
+        return scope.Messenger.Closures.FateOf(process);
     }
 
     /// <inheritdoc cref="AddCapability"/>

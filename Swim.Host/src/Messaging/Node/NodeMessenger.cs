@@ -51,7 +51,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
         Driver.Attach(
             dial,
             offer => post(() => feed.Declare(offer)),
-            closure => post(() => parts.EndWatch.Examine(closure)),
+            closure => post(() => parts.Member.Judge.Examine(closure)),
             (other, sign) => post(() => parts.TcpHints.Note(other, sign)),
             (other, end) => post(() => parts.Member.Paths.NoteDial(other, end)),
             member.SendSegment

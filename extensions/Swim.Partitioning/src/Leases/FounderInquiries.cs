@@ -61,7 +61,7 @@ internal sealed class FounderInquiries(IExtensionEffects effects)
 
         foreach (var member in members.Where(_checked.Add))
         {
-            effects.Member.CheckPortOf(member);
+            effects.Member.Await(AwaitedVerdict.Ended, member);
         }
     }
 }

@@ -172,7 +172,7 @@ public sealed class ChannelSecurityTests : ChannelTest
         );
         Cluster.Run(0.1);
         member.Messages.Call(messenger =>
-            messenger.Evidence.Disconnected(stranger.Connection, SocketEnd.Closed)
+            messenger.Closures.Disconnected(stranger.Connection, SocketEnd.Closed)
         );
         subscription.Read[0].Reply("for a victim");
         Cluster.Run(60);

@@ -203,7 +203,7 @@ public sealed class DatagramTests : ChannelTest
         to.Process.Pause(4);
         PublishInTurn(from, 1, 3);
         Cluster.Run(3.9);
-        Assert.Equal(Fate.Unknown, from.Messages.Logic.Evidence.FateOf(to.Identity));
+        Assert.Equal(Fate.Unknown, from.Messages.Logic.Closures.FateOf(to.Identity));
 
         Cluster.Within(2, () => subscription.Story == "1 2 3");
     }
@@ -218,7 +218,7 @@ public sealed class DatagramTests : ChannelTest
         all[0].RejectsUdp = true;
         Cluster.Run(20);
 
-        Assert.Equal(Fate.Rejected, all[0].Messages.Logic.Evidence.FateOf(all[1].Identity));
+        Assert.Equal(Fate.Rejected, all[0].Messages.Logic.Closures.FateOf(all[1].Identity));
     }
 
     [Fact]
@@ -240,7 +240,7 @@ public sealed class DatagramTests : ChannelTest
         Assert.Equal((1, 1), (to.Refused(SwimError.Replayed), to.Refused(SwimError.NotEncrypted)));
         Assert.Equal(
             ("1", Fate.Heard),
-            (subscription.Story, to.Messages.Logic.Evidence.FateOf(from.Identity))
+            (subscription.Story, to.Messages.Logic.Closures.FateOf(from.Identity))
         );
     }
 

@@ -66,13 +66,13 @@ public sealed class ClosedPortTests : PathTest
         all[2].Process.Pause(2);
         Cluster.Run(1.9);
 
-        Assert.Equal(Fate.Unknown, all[0].Messages.Logic.Evidence.FateOf(all[2].Identity));
+        Assert.Equal(Fate.Unknown, all[0].Messages.Logic.Closures.FateOf(all[2].Identity));
     }
 
     private bool HasEnded(VirtualMachine asker, NodeIdentity other, double seconds = 4)
     {
         var hasEnded = false;
-        asker.Do(() => asker.Member.Paths.CheckEnded(other, () => hasEnded = true));
+        asker.Do(() => asker.Member.Judge.AwaitVacancy(other, () => hasEnded = true));
         Cluster.Run(seconds);
         return hasEnded;
     }

@@ -61,7 +61,7 @@ public sealed class RejectingFirewallTests : PathTest
         var all = Cluster.Form(2);
         var hasEnded = false;
         Cluster.CutOff(all[1], ScriptedFaults.IcmpFirewall);
-        all[0].Do(() => all[0].Member.Paths.CheckEnded(all[1].Identity, () => hasEnded = true));
+        all[0].Do(() => all[0].Member.Judge.AwaitVacancy(all[1].Identity, () => hasEnded = true));
         Cluster.Run(4);
 
         Assert.False(hasEnded);
@@ -89,11 +89,13 @@ public sealed class RejectingFirewallTests : PathTest
         var all = Cluster.Form(3);
         Cluster.CutOff(all[2], ScriptedFaults.IcmpFirewall);
         Cluster.Within(60, () => all[0].Sees(all[1]));
-        PortVerdict? port = null;
-        all[0].Do(() => all[0].Member.Paths.CheckPort(all[2].Identity, verdict => port = verdict));
-        Cluster.Within(2, () => port is not null);
+        var (context, process) = (all[0].Process.Context, all[2].Identity);
+        context.Await(AwaitedVerdict.Ended, process);
+        Cluster.Run(2);
 
-        Assert.Equal(PortVerdict.Rejected, port);
+        var signs = all[0].Member.Judge.Table.Find(process)!;
+        Assert.True(signs.UdpRejectedAt >= signs.SilentSince);
+        Assert.False(context.View.Silences[process].IsPortClosed);
     }
 
     [Theory]
@@ -123,13 +125,18 @@ public sealed class RejectingFirewallTests : PathTest
 
         all[1].Crash();
 
-        Cluster.Within(1, () => all[0].Messages.Logic.Evidence.FateOf(all[1].Identity) == Fate.Ended);
+        Cluster.Within(1, () => all[0].Messages.Logic.Closures.FateOf(all[1].Identity) == Fate.Ended);
     }
 
     private SeedPorts CheckSeed(VirtualMachine asker, VirtualMachine seed)
     {
         List<SeedPorts> results = [];
-        asker.Do(() => asker.Member.Paths.CheckSeed(NodeIdentity.Unknown(seed.EndPoint), results.Add));
+        var judge = asker.Member.Judge;
+        asker.Do(() =>
+            judge.CheckSeeds([NodeIdentity.Unknown(seed.EndPoint)], one =>
+                results.Add(judge.PortsOf(one)!.Value)
+            )
+        );
         Cluster.Run(3.1);
         return Assert.Single(results);
     }

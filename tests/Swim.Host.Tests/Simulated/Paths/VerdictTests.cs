@@ -38,15 +38,15 @@ public sealed class VerdictTests : PathTest
         Cluster.Run(3);
         var hasEnded = context.StateOf(process).HasEnded;
         var isGone = false;
-        observer.Do(() => observer.Member.Paths.CheckEnded(process, () => isGone = true));
+        observer.Do(() => observer.Member.Judge.AwaitVacancy(process, () => isGone = true));
         var newcomer = Cluster.Add();
         newcomer.Options = Defaults with { Seeds = [newcomer.Seed, subject.Seed] };
         newcomer.Start();
 
         for (var second = 0; second < 150; second++)
         {
-            context.CheckPortOf(process);
-            context.InquireAbout(process);
+            context.Await(AwaitedVerdict.Ended, process);
+            context.Await(AwaitedVerdict.Lost, process);
             Cluster.Run(1);
         }
 
@@ -60,6 +60,44 @@ public sealed class VerdictTests : PathTest
             ("lost", context.View.Lost.Contains(process)),
         ];
         Assert.Equal(expected, string.Join(' ', verdicts.Where(one => one.Holds).Select(one => one.Name)));
+    }
+
+    [Fact]
+    public void R16_10_One_check_of_a_closed_port_serves_every_verdict_on_a_crash()
+    {
+        var all = Cluster.Form(2);
+        var (context, process) = (all[0].Process.Context, all[1].Identity);
+        all[1].Messages.AddPublication("news");
+        all[0].Messages.Subscribe("news");
+        Cluster.Run(10);
+
+        all[1].Crash();
+        Cluster.Run(1);
+        context.Await(AwaitedVerdict.Ended, process);
+        Cluster.Run(1);
+
+        Assert.Equal((1, true), (all[0].Logged(ClosedPortEntry), context.StateOf(process).HasEnded));
+        Assert.True(context.View.Silences[process].IsPortClosed);
+        Assert.Single(all[0].Process.Errands.OfType<CheckUdpPort>());
+    }
+
+    [Fact]
+    public void R20_11_A_process_that_was_heard_stays_so_until_its_next_closure()
+    {
+        var all = Cluster.Form(2);
+        var (judge, closure) = (all[0].Member.Judge, new Closure(all[1].Identity, wasReset: false));
+        List<Fate> verdicts = [];
+        judge.Judged = (_, fate) => verdicts.Add(fate);
+        all[0].Do(() => judge.Examine(closure));
+        Cluster.Within(3, () => verdicts.Contains(Fate.Heard));
+
+        all[1].Crash();
+        all[0].Do(() => judge.Examine(closure));
+        Cluster.Run(1);
+        Assert.Equal(Fate.Heard, verdicts[^1]);
+
+        all[0].Do(() => judge.Examine(new Closure(all[1].Identity, wasReset: false)));
+        Cluster.Within(3, () => verdicts[^1] == Fate.Ended);
     }
 
     private static void Prepare(VirtualMachine machine, string fault)

@@ -243,5 +243,5 @@ public sealed class FalseEndTests : LeasedCluster
     }
 
     private static Fate FateAt(VirtualMachine observer, VirtualMachine subject) =>
-        observer.Messages.Logic.Evidence.FateOf(subject.Identity);
+        observer.Messages.Logic.Closures.FateOf(subject.Identity);
 }

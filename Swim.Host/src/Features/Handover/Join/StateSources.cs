@@ -170,7 +170,7 @@ internal sealed class StateSources(
         if (clock.HasReached(_checkAt) && silent.Take(MaxChecks).ToList() is [_, ..] checkable)
         {
             _checkAt = clock.After(member.Options.Config.ProbeRtt);
-            checkable.ForEach(other => member.Paths.CheckEnded(other, () => _ended.Add(other)));
+            checkable.ForEach(other => member.Judge.AwaitVacancy(other, () => _ended.Add(other)));
         }
     }
 

@@ -147,7 +147,7 @@ internal sealed class SuccessorSearch(
         // The check goes first, because a machine reports only a few closed ports in a row.
         if (candidate.Sends == 1)
         {
-            member.Paths.CheckEnded(other, () => NoteEnded(other));
+            member.Judge.AwaitVacancy(other, () => NoteEnded(other));
         }
 
         if (IsSeed(other))

@@ -86,7 +86,7 @@ internal sealed class UnknownPeerSearch(
     private void Ask(NodeIdentity address)
     {
         // The check goes first, because a machine reports only a few closed ports in a row.
-        member.Paths.CheckEnded(address, () => _silent!.Remove(address));
+        member.Judge.AwaitVacancy(address, () => _silent!.Remove(address));
 
         for (var count = 0; count < Announces; count++)
         {

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
-/// <summary>Collects the evidence that a process has ended, and has <see cref="EndWatch"/> judge it (R20.11).</summary>
-internal sealed class EndEvidence(Messenger messenger, MessengerState state)
+/// <summary>Reports closed connections to the member's <see cref="Judge"/>, and applies its verdicts to channels and calls (R20.11).</summary>
+internal sealed class Closures(Messenger messenger, MessengerState state)
 {
     // How long the examination of a closure may take for a process that is Down.
     private static readonly TimeSpan VerdictTime = TimeSpan.FromSeconds(2);

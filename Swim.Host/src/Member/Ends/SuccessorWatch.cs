@@ -2,9 +2,9 @@ namespace Swim.Host;
 
 /// <summary>
 /// R14.13: keeps one idle TCP connection to the next member in the ring. The operating system closes the connections of a process that ends, so the end of
-/// this connection is the first sign of a crash. Proxies and firewalls end connections too, so <see cref="CrashWatch"/> examines the member.
+/// this connection is the first sign of a crash. Proxies and firewalls end connections too, so the <see cref="Judge"/> examines the member.
 /// </summary>
-internal sealed class SuccessorWatch(HostedMember member, CrashWatch crashes) : Feature
+internal sealed class SuccessorWatch(HostedMember member) : Feature
 {
     /// <summary>The number of the Ping that opens a watch.</summary>
     public const uint PingNumber = 2;
@@ -54,14 +54,14 @@ internal sealed class SuccessorWatch(HostedMember member, CrashWatch crashes) : 
         if (connection == _connection)
         {
             _connection = null;
-            crashes.Examine(_watched!.Value);
+            member.Judge.Examine(_watched!.Value);
             DueAt = 0;
         }
     }
 
     public override void Tick()
     {
-        var isOn = crashes.IsOn && !member.IsDefunct;
+        var isOn = member.Judge.DetectsCrashes && !member.IsDefunct;
         NodeIdentity? next = isOn && member.Snapshot.Successor is { IsSome: true } found ? found.Value : null;
 
         if (next != _watched)
@@ -93,7 +93,7 @@ internal sealed class SuccessorWatch(HostedMember member, CrashWatch crashes) : 
             && next is { } heir
         )
         {
-            crashes.Examine(heir);
+            member.Judge.Examine(heir);
         }
 
         if (_connection is { } connection)
