@@ -12,7 +12,6 @@ public sealed class ExtensionApiTests
         "IMemberHealthCheck",
         "MemberContexts",
         // These types are values of the view, or read a snapshot.
-        "AwaitedVerdict",
         "KnownSeeds",
         "Leaving",
         "MemberNames",
@@ -21,6 +20,7 @@ public sealed class ExtensionApiTests
         "MemberTags",
         "MemberTraits",
         "Moment",
+        "Permit",
         "Seniority",
         "ServiceTag",
         "Standing",

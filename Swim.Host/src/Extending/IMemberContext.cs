@@ -29,6 +29,9 @@ internal interface IMemberContext
     /// <summary>The options of the member; null until it has started.</summary>
     SwimNodeOptions? Options { get; }
 
+    /// <inheritdoc cref="Policy.IsStrict"/>
+    bool IsStrict { get; }
+
     MessagingOptions Messaging { get; }
 
     /// <summary>Decides by their tags which members may see this member's pages and control its jobs; null if all may.</summary>
@@ -51,9 +54,6 @@ internal interface IMemberContext
 
     /// <summary>Null unless this is a test host.</summary>
     ITestHost? TestHost { get; }
-
-    /// <summary>The start time of the last probe that another member has answered; null if no recent probe was answered.</summary>
-    DateTimeOffset? LastAnsweredProbe { get; }
 
     /// <summary>The member's public API, which also leads to its pages; null until the member has started, and in the virtual cluster.</summary>
     ISwimCluster? Cluster { get; }

@@ -24,28 +24,6 @@ internal enum MemberPhase
     Stopped,
 }
 
-/// <summary>The signs that other members may be running although this member cannot reach them.</summary>
-[Flags]
-internal enum Reach
-{
-    Normal = 0,
-
-    /// <inheritdoc cref="MemberReach.MayBeCutOff"/>
-    MayBeCutOff = 1,
-
-    /// <inheritdoc cref="MemberReach.MayBeUnheard"/>
-    MayBeUnheard = 2,
-
-    /// <inheritdoc cref="MemberReach.AwaitsAdmission"/>
-    AwaitsAdmission = 4,
-
-    /// <inheritdoc cref="MemberReach.AreOthersGone"/>
-    OthersGone = 8,
-
-    /// <inheritdoc cref="SwimSnapshot{TIdentity}.IsCallingRoll"/>
-    CallingRoll = 16,
-}
-
 /// <summary>An immutable snapshot of all that an extension may know about its member.</summary>
 /// <param name="Phase">How far the member is in its life.</param>
 /// <param name="Snapshot">What the member knows of the cluster; null unless the member has started.</param>
@@ -53,7 +31,19 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 {
     public static readonly MemberView NotStarted = new(MemberPhase.NotStarted, null);
 
-    public Reach Reach { get; init; }
+    public Permit Permit { get; init; }
+
+    /// <inheritdoc cref="OwnContact.MayBeUnheard"/>
+    public bool MayBeUnheard { get; init; }
+
+    /// <inheritdoc cref="OwnContact.AreOthersGone"/>
+    public bool AreOthersGone { get; init; }
+
+    /// <inheritdoc cref="OwnContact.HasAnsweredProbe"/>
+    public bool HasAnsweredProbe { get; init; }
+
+    /// <inheritdoc cref="SwimSnapshot{TIdentity}.IsCallingRoll"/>
+    public bool IsCallingRoll { get; init; }
 
     /// <inheritdoc cref="SignTable.Silences"/>
     public IReadOnlyDictionary<NodeIdentity, MemberSilence> Silences { get; init; } =
@@ -70,11 +60,6 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
-    public Admission Admission { get; init; }
-
-    /// <inheritdoc cref="Admitter.Obstacle"/>
-    public string? AdmissionObstacle { get; init; }
-
     /// <summary>Whether the member can exchange direct messages. The packets of foca carry none.</summary>
     public bool HasChannels { get; init; }
 
@@ -86,9 +71,6 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     /// <inheritdoc cref="OwnMetadata.OfferRefusal"/>
     public string? OfferRefusal { get; init; }
-
-    /// <summary>Why the member's address can reach none of its seeds; null if no such reason is known.</summary>
-    public string? Misconfiguration { get; init; }
 
     /// <summary>Whether the member does not know yet if there is a cluster.</summary>
     public bool IsSeeking => Phase is MemberPhase.NotStarted or MemberPhase.Seeking;

@@ -42,7 +42,7 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
         }
 
         var minimumMembers = service.Settings.MinimumMembers;
-        var readiness = node.Readiness;
+        var life = node.Life;
         var snapshot = node.Snapshot;
         var hints = node.Hints;
         var isolation = hints.FirstOrDefault(hint => hint.IsOfIsolation);
@@ -84,18 +84,20 @@ internal sealed class SwimHealthCheck(SwimService service) : IMemberHealthCheck
             .ToList();
         var hint = own.Count > 0 ? $". {string.Join(' ', own)}" : "";
 
-        return readiness switch
+        return life switch
         {
-            Readiness.Left => new(failure, "left the cluster", null, data),
-            Readiness.DeclaredDown => new(failure, "declared down by the cluster", null, data),
+            { Stage: LifeStage.Left or LifeStage.Stopped } => new(failure, "left the cluster", null, data),
+            { Stage: LifeStage.Down } => new(failure, "declared down by the cluster", null, data),
             // ASP.NET Core answers 200 for Degraded, which would let a rollout stop the instances that have the state.
-            Readiness.Unadmitted => new(failure, $"not admitted to a cluster yet{hint}", null, data),
-            Readiness.Fetching => new(failure, $"the shared state is still arriving{hint}", null, data),
+            { IsAdmitted: false } => new(failure, $"not admitted to a cluster yet{hint}", null, data),
+            { CanServe: false } => new(failure, $"the shared state is still arriving{hint}", null, data),
             _ when ThreadStarter.Shared.Waiting is [_, ..] threads => Degraded(
                 $"the system refuses threads: {Listed(threads)}{hint}"
             ),
             _ when count < minimumMembers => Degraded($"{count} of at least {minimumMembers} members{hint}"),
-            Readiness.Alone => Degraded($"no seed has let this member in within AloneAfter{hint}"),
+            { Admission: Admission.Assumed } => Degraded(
+                $"no seed has let this member in within AloneAfter{hint}"
+            ),
             _ => HealthCheckResult.Healthy($"{count} {(count == 1 ? "member" : "members")}{hint}", data),
         };
 

@@ -1,7 +1,7 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.12: what a member may do, given that a cluster may be running out of its reach. Health, jobs, workers, ownership, caches and key changes all read this
+/// R17.12: how far a member has come, given that a cluster may be running out of its reach. Its <see cref="Permit"/> follows from this
 /// value. It only ever rises, because a new pod that fails must not take a running pod out of service.
 /// </summary>
 internal enum Admission

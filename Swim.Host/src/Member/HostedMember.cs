@@ -34,9 +34,10 @@ internal sealed partial class HostedMember
         log.Names = () => Names;
         Logger = log;
         (Repeats, _lateness) = (new(Logger, clock), new(this));
+        Policy = new Policy(options);
         Metadata = new OwnMetadata(this);
         Seeds = new SeedStates(this, seeds);
-        var mayWait = options.AloneAfter != TimeSpan.Zero;
+        var mayWait = Policy.WaitsForSeeds;
 
         // A member whose only seed is its own address waits too, because the members that have joined an earlier process may still run.
         var admission = (Seeds.HasSources, options.Seeds.Count > 0 && mayWait) switch
@@ -54,6 +55,7 @@ internal sealed partial class HostedMember
     }
 
     public SwimNodeOptions Options { get; }
+    public Policy Policy { get; }
     public SwimInstance<NodeIdentity> Instance { get; }
     public ISwimRuntime<NodeIdentity> Runtime { get; }
     public MemberClock Clock { get; }

@@ -60,15 +60,6 @@ internal sealed record Life
     /// <summary>Whether the member has ever known a peer, or has stopped looking for peers. A rejoin does not reset this flag.</summary>
     public bool HasEndedSearch { get; private init; }
 
-    public Readiness Readiness =>
-        Stage switch
-        {
-            LifeStage.Down => Readiness.DeclaredDown,
-            LifeStage.Left or LifeStage.Stopped => Readiness.Left,
-            _ when CanServe => Admission == Admission.Assumed ? Readiness.Alone : Readiness.Ready,
-            _ => Admission == Admission.Waiting ? Readiness.Unadmitted : Readiness.Fetching,
-        };
-
     /// <summary>Whether the member has known no peer since its start or its rejoin.</summary>
     public bool HasMetNobody => Stage is LifeStage.Seeking or LifeStage.Alone;
 

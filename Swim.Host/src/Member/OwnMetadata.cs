@@ -95,7 +95,7 @@ internal sealed class OwnMetadata(HostedMember member)
     {
         if (CanPublish && (offer?.WithoutAliases ?? offer) is { } plain)
         {
-            _firstOffer = member.Options.StrictGuarantees ? plain.AsStrict() : plain;
+            _firstOffer = member.Policy.IsStrict ? plain.AsStrict() : plain;
             Encode(_tags, _keys, _firstOffer, "Tags");
         }
     }

@@ -113,7 +113,7 @@ internal sealed class MessengerFeed(HostedMember member, Action<Action<Messenger
             return;
         }
 
-        member.Metadata.SetOffer(member.Options.StrictGuarantees ? offer.AsStrict() : offer);
+        member.Metadata.SetOffer(member.Policy.IsStrict ? offer.AsStrict() : offer);
         (_undeclared, _published) = (null, offer);
     }
 

@@ -44,8 +44,8 @@ internal sealed class AssembledMember
         Joiner = Member.Seeds.HasSources ? new Joiner(Member, dialer) : null;
         SeedReach = new SeedReach(Member, world.Local);
         (Keys, Asking, Diagnosis) = (new(Member), new(Member), new(Member, SeedReach));
-        Reach = new MemberReach(Member) { NextReader = Diagnosis.Evidence };
-        Member.Instance.Explain(Reach);
+        Contact = new OwnContact(Member) { NextReader = Diagnosis.Evidence };
+        Member.Instance.Explain(Contact);
         Member.Guard.KeysOfAbsent = Keys.Rotation.KeysOfAbsent;
         Lifetimes = new StateLifetimes(Member);
         Handovers = new(Member, world.StopClock, Lifetimes);
@@ -57,7 +57,7 @@ internal sealed class AssembledMember
         ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
         var checkup = new Checkup(Member, Diagnosis.Hints, world.Checks.ReadAdvice);
         Member.Start([
-            Reach,
+            Contact,
             SeedReach,
             Diagnosis,
             Diagnosis.Hints,
@@ -71,7 +71,7 @@ internal sealed class AssembledMember
             new Arrival(Member),
             Joiner,
             dialer,
-            Admitter = new(Member, SeedReach),
+            Admitter = new(Member, SeedReach, Contact),
             options.HasKeys ? null : new MergeWarning(Member),
             new ReverseJoin(Member),
             JoinRequests = new(Member),
@@ -106,7 +106,7 @@ internal sealed class AssembledMember
     public ClusterKeys Keys { get; }
     public QueryAsking Asking { get; }
     public StateLifetimes Lifetimes { get; }
-    public MemberReach Reach { get; }
+    public OwnContact Contact { get; }
     public SeedReach SeedReach { get; }
     public Diagnosis Diagnosis { get; }
     public TcpHints TcpHints { get; }
@@ -121,8 +121,8 @@ internal sealed class AssembledMember
     /// <summary>Null without seeds and providers.</summary>
     public Joiner? Joiner { get; }
 
-    /// <summary>Says whether the member can take work, as far as its life decides that. Any thread may call it.</summary>
-    public Readiness ReadReadiness() => Member.Life.Now.Readiness;
+    /// <summary>Any thread may read it.</summary>
+    public Permit Permit => Admitter.PermitOf(Member.Life.Now);
 
     /// <summary>Returns the configured and the remembered seeds. All members can have the same list, because each leaves out itself.</summary>
     private static SeedAddress[] SeedsOf(

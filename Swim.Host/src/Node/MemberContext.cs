@@ -105,7 +105,7 @@ internal sealed class MemberContext : IMemberContext
 
     public TimeProvider StopClock => _scheduler.Clock;
 
-    public DateTimeOffset? LastAnsweredProbe => _member?.LastAnsweredProbe;
+    public bool IsStrict => _member?.Parts.Member.Policy.IsStrict == true;
 
     public MemberView View
     {

@@ -50,10 +50,7 @@ internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts) : ISwimKeys
             loop.Post(() => parts.Admitter.WhenDecided(() => Pool.Complete(decided)));
             await Task.WhenAny(decided.Task, loop.Completion).WaitAsync(stop).ConfigureAwait(false);
 
-            if (
-                parts.Member.Life.Now.Admission < Admission.Assumed
-                && parts.Admitter.Obstacle is { } obstacle
-            )
+            if (parts.Permit is { MayChangeKeys: false, Obstacle: { } obstacle })
             {
                 throw new InvalidOperationException(
                     $"The keys cannot change before this member is admitted. {obstacle}"
@@ -63,7 +60,7 @@ internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts) : ISwimKeys
 
         await ProposeAsync(keyId, ring, stop).ConfigureAwait(false);
 
-        if (parts.Member.Life.Now.Admission == Admission.Assumed)
+        if (parts.Permit.Admission == Admission.Assumed)
         {
             Log.KeysChangedAlone(parts.Member.Logger);
         }

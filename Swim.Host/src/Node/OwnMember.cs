@@ -11,8 +11,6 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
 
     public SwimNodeOptions Options => Member.Options;
 
-    public DateTimeOffset? LastAnsweredProbe => Member.Telemetry.LastAnsweredProbe;
-
     public SwimSnapshot<NodeIdentity> Snapshot => Member.Snapshot;
 
     private HostedMember Member => parts.Member;
@@ -21,28 +19,23 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     public MemberView ReadView()
     {
         var (life, snapshot) = Member.Life.Read();
-        var reach = parts.Reach;
 
         return new MemberView(MemberView.PhaseOf(life), snapshot)
         {
-            Reach =
-                (reach.MayBeCutOff ? Reach.MayBeCutOff : Reach.Normal)
-                | (reach.MayBeUnheard ? Reach.MayBeUnheard : Reach.Normal)
-                | (reach.AwaitsAdmission ? Reach.AwaitsAdmission : Reach.Normal)
-                | (reach.AreOthersGone ? Reach.OthersGone : Reach.Normal)
-                | (snapshot.IsCallingRoll ? Reach.CallingRoll : Reach.Normal),
+            Permit = parts.Admitter.PermitOf(life),
+            MayBeUnheard = parts.Contact.MayBeUnheard,
+            AreOthersGone = parts.Contact.AreOthersGone,
+            HasAnsweredProbe = parts.Contact.HasAnsweredProbe,
+            IsCallingRoll = snapshot.IsCallingRoll,
             Silences = Member.Judge.Table.Silences,
             Lost = Member.Judge.Table.Lost,
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
             AwaitsSync = parts.Handovers.Joining.AwaitsSync,
             Seeds = Member.Seeds.Known,
-            Admission = life.Admission,
-            AdmissionObstacle = parts.Admitter.Obstacle,
             HasChannels = Options.HasMessages,
             IsStandalone = Options.IsStandalone,
             HasSyncs = Options.Config.Syncs,
             OfferRefusal = Member.Metadata.OfferRefusal,
-            Misconfiguration = parts.SeedReach.Misconfiguration,
         };
     }
 

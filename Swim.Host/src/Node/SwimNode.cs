@@ -226,9 +226,6 @@ public sealed partial class SwimNode : ISwimCluster, IAsyncDisposable
         set => TestControls.IsCutOff = value;
     }
 
-    /// <inheritdoc cref="AssembledMember.ReadReadiness"/>
-    internal Readiness Readiness => _parts.ReadReadiness();
-
     /// <inheritdoc cref="SeedReach.OfProvider"/>
     internal string? SeedsMisconfiguration
     {

@@ -26,8 +26,6 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
     private readonly Queue<SwimProbe> _recentProbes = new(MaxRecentProbes);
     private Traffic _datagramsSent;
     private Traffic _datagramsReceived;
-    private DateTimeOffset? _lastAnsweredAt;
-    private long _unansweredInRow;
     private long _queueDrops;
     private long _sendFailures;
     private long _receiveFailures;
@@ -61,18 +59,6 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
 
     /// <summary>Called when a probe ended.</summary>
     public Action<SwimProbe>? Probed { get; set; }
-
-    /// <summary>When the last of the recent probes began that was answered; null if none was. Any thread may read it.</summary>
-    public DateTimeOffset? LastAnsweredProbe
-    {
-        get
-        {
-            lock (_recentProbes)
-            {
-                return _unansweredInRow < MaxRecentProbes ? _lastAnsweredAt : null;
-            }
-        }
-    }
 
     /// <summary>The last probes that ended, the latest last.</summary>
     public SwimProbe[] RecentProbes()
@@ -224,8 +210,6 @@ internal sealed class NodeTelemetry(IMeterFactory? factory, string? nodeName, Ti
             }
 
             _recentProbes.Enqueue(probe);
-            _unansweredInRow = probe.RoundTrip is null ? _unansweredInRow + 1 : 0;
-            _lastAnsweredAt = probe.RoundTrip is null ? _lastAnsweredAt : probe.StartedAt;
         }
 
         Probed?.Invoke(probe);

@@ -98,8 +98,9 @@ internal sealed class CacheWorkload : Workload
             // R21.4, R25.4: an instance catches up only when it is admitted and knows the others, and a strict one when it has met a quorum of its seeds.
             if (
                 cache.IsReady
-                && cache.Process.Context.View is { AwaitsMetadata: false, Admission: Admission.Admitted }
-                && !(Run.Scenario.IsStrict && cache.Process.Context.View.Reach.HasFlag(Reach.MayBeCutOff))
+                && cache.Process.Context.View
+                    is { AwaitsMetadata: false, Permit.Admission: Admission.Admitted }
+                && !(Run.Scenario.IsStrict && !cache.Process.Context.View.Permit.MayTrustCache)
             )
             {
                 _catchesUpAt.TryAdd(cache, Now);

@@ -147,7 +147,10 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public bool IsServing => IsAvailable && !IsStopping && !_isAway;
 
     /// <summary>Whether its health check would pass.</summary>
-    public bool IsReady => IsServing && Parts.ReadReadiness() == Readiness.Ready;
+    public bool IsReady => IsServing && IsHealthy;
+
+    /// <summary>Whether the health check would say Healthy, as far as the life of the member decides that.</summary>
+    public bool IsHealthy => Member.Life.Now is { CanServe: true, Admission: not Admission.Assumed };
     public bool CanWriteFiles => !_machine.IsDiskFull && !LacksDescriptors;
     public NodeIdentity Identity => Member.Instance.Identity;
     public HostedMember Member => Parts.Member;

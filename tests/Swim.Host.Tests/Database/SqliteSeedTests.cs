@@ -250,7 +250,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
             () => later.Cluster.Hints.Any(hint => hint.Text.Contains("Set Bind to :7946")),
             () => "it has a hint"
         );
-        Assert.NotNull(((SwimService)later.Cluster).Context.View.Misconfiguration);
+        Assert.NotNull(((SwimService)later.Cluster).Context.View.Permit.Misconfiguration);
         Assert.Empty(later.Cluster.Members);
     }
 

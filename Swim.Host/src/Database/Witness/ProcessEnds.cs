@@ -30,7 +30,7 @@ internal sealed class ProcessEnds(IMemberContext member)
         Refuted,
     }
 
-    public bool IsStrict => member.Options is { StrictGuarantees: true };
+    public bool IsStrict => member.IsStrict;
 
     /// <summary>Whether the member has a witness, which may refute an end that was believed.</summary>
     public bool CanBeRefuted => _witness.IsPresent;

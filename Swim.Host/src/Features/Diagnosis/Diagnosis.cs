@@ -193,7 +193,7 @@ internal sealed class Diagnosis : Feature
     {
         Hints.End(SwimHintKind.WrongAddress, AddressOf(removed));
 
-        if (MemberReach.AreAllSettled(snapshot))
+        if (OwnContact.AreAllSettled(snapshot))
         {
             EndIsolation();
             Joining.End();

@@ -10,7 +10,7 @@ internal static class AdmissionText
         Admission admission,
         SeedCensus census,
         string? misconfiguration,
-        SwimNodeOptions options
+        HostedMember member
     )
     {
         var subject =
@@ -23,9 +23,9 @@ internal static class AdmissionText
             .OrderByDescending(group => group.Key)
             .Select(group => $"{ReasonOf(group.Key)} {string.Join(", ", group.Take(MaxNamed))}");
         var alone =
-            options.StrictGuarantees ? "With StrictGuarantees, most seeds must run."
-            : options.AloneAfter == Timeout.InfiniteTimeSpan
-                ? $"If no other instance runs, set Seeds to this member's advertised address{(options.MembersPath is null ? "" : " and delete its MembersFile")}, or restart it with AloneAfter=30s."
+            member.Policy.IsStrict ? "With StrictGuarantees, most seeds must run."
+            : member.Policy.AloneAfter is null
+                ? $"If no other instance runs, set Seeds to this member's advertised address{(member.Options.MembersPath is null ? "" : " and delete its MembersFile")}, or restart it with AloneAfter=30s."
             : "If no other instance runs, turn LeasesWaitForSeeds off.";
 
         return misconfiguration is not null

@@ -1,10 +1,10 @@
 namespace Swim.Host;
 
 /// <summary>
-/// R17.12: decides the member's <see cref="Admission"/>. A member is admitted if it has no seeds, has joined an admitted member, or founds a cluster with its
+/// R17.12: decides the member's <see cref="Admission"/>, and gives its <see cref="Permit"/>. A member is admitted if it has no seeds, has joined an admitted member, or founds a cluster with its
 /// group. Silence admits no member, however long it lasts.
 /// </summary>
-internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
+internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact contact) : Feature
 {
     // Running members ask their seeds at least once in JoinRetryMax, and their answer needs this much longer.
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(500);
@@ -29,18 +29,31 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
     private bool _hasSeenMark;
     private volatile string? _obstacle;
 
-    /// <summary>What the member waits for, and each way on; null if it is admitted, or if its wait is still normal. Any thread may read it.</summary>
-    public string? Obstacle => _obstacle;
-
     private Admission Present => member.Life.Now.Admission;
 
     private SeedStates Seeds => member.Seeds;
 
-    private bool HasAloneAfter => member.Options.AloneAfter != Timeout.InfiniteTimeSpan;
+    private Policy Policy => member.Policy;
 
     private bool HasPeers => member.Snapshot.Members.Count > 0;
 
-    /// <summary>Calls back once the member has joined and may change its keys, has an <see cref="Obstacle"/>, or is defunct.</summary>
+    /// <summary>Returns what the member may do in this state of its life. Any thread may call it.</summary>
+    public Permit PermitOf(Life life)
+    {
+        var isAssumed = life.Admission == Admission.Assumed;
+        var areSeedsSettled =
+            life.Admission == Admission.Admitted || (isAssumed && Seeds.WereAllClosed && !Policy.IsStrict);
+        return new Permit
+        {
+            Admission = life.Admission,
+            MayFoundLease = areSeedsSettled || (isAssumed && !Policy.LeasesNeedAdmission),
+            MayTrustCache = areSeedsSettled && !contact.IsLost,
+            Obstacle = _obstacle,
+            Misconfiguration = reach.Misconfiguration,
+        };
+    }
+
+    /// <summary>Calls back once the member has joined and may change its keys, has an <see cref="Permit.Obstacle"/>, or is defunct.</summary>
     public void WhenDecided(Action decided)
     {
         _waiting.Add(decided);
@@ -82,7 +95,7 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
         if (finding is Finding.Fetched fetched)
         {
             // The metadata of peers whose syncs are off does not arrive. Then only a complete fetch shows that they have no mark.
-            _hasJoinedAdmitted |= fetched.IsComplete && !_hasSeenMark && !member.Options.StrictGuarantees;
+            _hasJoinedAdmitted |= fetched.IsComplete && !_hasSeenMark && !Policy.IsStrict;
             (_hasFetched, DueAt) = (true, 0);
         }
         else if (finding is Finding.SeedsAsked or Finding.NoSeedRuns or Finding.Returned)
@@ -149,11 +162,15 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
     {
         var next = Admission.Waiting;
 
-        if (_hasJoinedAdmitted || founds || (HasAloneAfter && HasPeers && !member.Options.StrictGuarantees))
+        if (_hasJoinedAdmitted || founds || (Policy.IsAdmittedByAnyPeer && HasPeers))
         {
             next = Admission.Admitted;
         }
-        else if (HasAloneAfter && (isDue || HasPeers) && member.Life.Now.Stage != LifeStage.Seeking)
+        else if (
+            Policy.AloneAfter is not null
+            && (isDue || HasPeers)
+            && member.Life.Now.Stage != LifeStage.Seeking
+        )
         {
             next = Admission.Assumed;
         }
@@ -176,7 +193,7 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
             !isMarked
             && (summary.InstanceId != Guid.Empty || !member.Options.Config.Syncs)
             && snapshot.StandingOf(peer) == Standing.Active
-            && (!member.Options.StrictGuarantees || IsStrictInstance(peer, snapshot));
+            && (!Policy.IsStrict || IsStrictInstance(peer, snapshot));
     }
 
     /// <summary>R25.4: only a strict instance of the same service admits a strict member, because any other member may have been admitted on weaker grounds.</summary>
@@ -210,11 +227,11 @@ internal sealed class Admitter(HostedMember member, SeedReach reach) : Feature
         var endsByItself =
             Array.Exists(lists, list => list.IsMostlyMet && (isPatient || list.IsMostlyWilling))
             || lists[0].Seeds.Any(seed => seed.Standing == SeedStanding.Unchecked)
-            || (HasAloneAfter && !member.Options.StrictGuarantees && !member.Options.LeasesWaitForSeeds);
+            || Policy is { AloneAfter: not null, LeasesNeedAdmission: false };
 
         return endsByItself && reach.Misconfiguration is null
             ? null
-            : AdmissionText.Of(admission, lists[0], reach.Misconfiguration, member.Options);
+            : AdmissionText.Of(admission, lists[0], reach.Misconfiguration, member);
     }
 
     private void Explain(string? obstacle)

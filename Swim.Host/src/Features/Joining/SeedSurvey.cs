@@ -19,7 +19,7 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
     private bool IsAlone => member.Snapshot.Members.Count == 0;
 
     // R25.1: a strict member infers nothing from a closed port or a missing name.
-    private bool Infers => !member.Options.StrictGuarantees;
+    private bool Infers => !member.Policy.IsStrict;
 
     /// <summary>
     /// Returns the lists by which the group may found a cluster: the configured seeds, and those together with the members file. The file can thus stand in for

@@ -44,7 +44,7 @@ internal sealed class Judge : Feature
 
     /// <summary>Whether the member detects crashes by closed ports. That needs streams, because a closed UDP port alone proves too little.</summary>
     public bool DetectsCrashes =>
-        _member.Options.FastCrashDetection
+        _member.Policy.DetectsCrashes
         && _member.CanDoWithoutDatagrams
         && SwimNodeOptions.AllowsFastCrashDetection(_member.Instance.Config);
 

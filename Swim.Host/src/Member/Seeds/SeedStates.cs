@@ -45,10 +45,7 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     public bool HasSources { get; } = given.Length + member.Options.SeedProviders.Count > 0;
 
     /// <summary>When <see cref="SwimNodeOptions.AloneAfter"/> ends, by the member's clock.</summary>
-    public long AloneAt { get; } =
-        member.Options.AloneAfter == Timeout.InfiniteTimeSpan
-            ? MemberClock.Never
-            : member.Clock.After(member.Options.AloneAfter);
+    public long AloneAt { get; } = member.Clock.After(member.Policy.AloneAfter);
 
     /// <summary>Whether any address has been asked, be it a seed or an address that an operator has named.</summary>
     public bool HasAsked => _entries.Count > 0;

@@ -96,7 +96,7 @@ internal sealed class CacheKeeper : Extension
 
     private Trust Trust => Memory.Trust;
 
-    private bool MayBeCutOff => View.Reach.HasFlag(Reach.MayBeCutOff) && !_isSoleSurvivor;
+    private bool MayBeCutOff => !View.Permit.MayTrustCache && !_isSoleSurvivor;
 
     /// <summary>Whether an instance is absent, unless the witness shows that the absent instances have removed nothing.</summary>
     private bool IsAnyAbsent => !_absences.IsEmpty && _cover.QuietUntil is null;
@@ -335,7 +335,7 @@ internal sealed class CacheKeeper : Extension
                 $"{View.NameOf(_absences.Instances.First())} cannot be heard, and may still be changing data",
             { Members.Count: 0 } when !Sender.IsReady => "its member has not joined yet",
             _ when _catchUp.IsPremature => "the tags of other members have not arrived yet",
-            _ when MayBeCutOff && View.Admission != Admission.Admitted =>
+            _ when MayBeCutOff && View.Permit.Admission != Admission.Admitted =>
                 "its member is not admitted to a cluster yet",
             _ when MayBeCutOff => "this instance reaches no other member",
             { HasLeft: true } when _instances.UnconfirmedTime <= CacheInstances.StallTime =>
@@ -347,7 +347,7 @@ internal sealed class CacheKeeper : Extension
         Sender.SinceLastSent < _options.MaxStaleTime
         && (
             Sender.HasLostRemovals
-            || View.Reach.HasFlag(Reach.MayBeCutOff)
+            || !View.Permit.MayTrustCache
             || _instances.UnconfirmedTime > CacheInstances.StallTime
         );
 

@@ -44,7 +44,7 @@ internal sealed class InstanceCensus(IMemberContext member, MemberView view, Lea
     /// the only sign. If several ports are closed, a firewall around this member is the likelier reason.
     /// </summary>
     public bool HasEndedAtStart(NodeIdentity process) =>
-        member.LastAnsweredProbe is null
+        !view.HasAnsweredProbe
         && Snapshot.Members.Count == 0
         && view.Silences.Count == 1
         && view.Silences.GetValueOrDefault(process) is { } silence

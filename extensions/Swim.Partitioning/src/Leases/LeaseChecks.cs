@@ -11,7 +11,7 @@ internal static class LeaseChecks
     /// <summary>R25.5: a strict member reports the members with leases that are not strict, because any of them may begin a second lease.</summary>
     public static void CheckGuarantees(IMemberContext member, MemberView view)
     {
-        if (member.Options is not { StrictGuarantees: true })
+        if (!member.IsStrict)
         {
             return;
         }

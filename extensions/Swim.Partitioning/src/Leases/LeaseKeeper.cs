@@ -323,7 +323,7 @@ internal sealed class LeaseKeeper : Extension, IInnerExtension, ILeaseSteps
         _lists.ReadOffers(View);
         var earlier = _members;
         _members = new LeaseMembers(Member, View, _lists, earlier);
-        isNews |= earlier.View.AdmissionObstacle != View.AdmissionObstacle;
+        isNews |= earlier.View.Permit.Obstacle != View.Permit.Obstacle;
         var concernsAll = isNews || !_members.TryContinue(earlier);
         LeaseChecks.CheckGuarantees(Member, View);
         _links.Update(_members.Snapshot);

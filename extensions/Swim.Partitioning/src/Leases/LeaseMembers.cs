@@ -55,7 +55,7 @@ internal sealed class LeaseMembers
                 hasJoined: !view.IsSeeking,
                 mayBeUnheard,
                 isAlone: Snapshot.Members.Count == 0,
-                isCallingRoll: view.Reach.HasFlag(Reach.CallingRoll),
+                isCallingRoll: view.IsCallingRoll,
                 strangers,
                 hasOlderStranger: Array.Exists(strangers, other => other.Generation < self.Generation),
                 openVote is { } witnessVote ? new(witnessVote) : null,
@@ -163,8 +163,8 @@ internal sealed class LeaseMembers
     /// the earlier.
     /// </summary>
     private bool MayBeUnheard(bool countsLost) =>
-        _view.Reach.HasFlag(Reach.AwaitsAdmission)
-        || (_view.Reach.HasFlag(Reach.MayBeUnheard) && (countsLost || !AreAllSilentLost))
+        !_view.Permit.MayFoundLease
+        || (_view.MayBeUnheard && (countsLost || !AreAllSilentLost))
         || _member.TestHost?.KnowsAllHosts(Snapshot) == false;
 
     private bool AreAllSilentLost =>

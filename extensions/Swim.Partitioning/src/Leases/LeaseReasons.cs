@@ -18,9 +18,7 @@ internal static class LeaseReasons
     public static LeaseStatus Of(Verdict verdict, LeaseSettings settings, LeaseMembers members) =>
         verdict switch
         {
-            { IsSeedsSilent: true } when members.View.Reach.HasFlag(Reach.AwaitsAdmission) => NotAdmitted(
-                members.View
-            ),
+            { IsSeedsSilent: true } when !members.View.Permit.MayFoundLease => NotAdmitted(members.View),
             Verdict.Holds holds => new(holds.number, "this member holds its lease"),
             Verdict.Lost lost => new(null, TextOf(lost.loss)),
             Verdict.HeldBy held => new(
@@ -69,7 +67,7 @@ internal static class LeaseReasons
 
     /// <summary>R17.12: the status of work at a member that is not admitted. It is stuck only once the wait is no longer that of a normal start.</summary>
     public static LeaseStatus NotAdmitted(MemberView view) =>
-        view.AdmissionObstacle is { } obstacle
+        view.Permit.Obstacle is { } obstacle
             ? new(null, $"it may be running at the seeds. {obstacle.TrimEnd('.')}", IsStuck: true)
             : NotJoined;
 

@@ -133,7 +133,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
     /// <summary>A member learns of the others before their tags, and in between it would choose only itself and own every key.</summary>
     private bool KnowsOwners() =>
-        _member.View.Admission > Admission.Waiting
+        _member.View.Permit.MayServe
         && (
             !_cluster.Snapshot.LacksAnyMetadata()
             || _cluster.WaitForTagsAsync(CancellationToken.None).IsCompletedSuccessfully

@@ -202,7 +202,7 @@ internal sealed class WorkerRunner : LeasedExtension
         var snapshot = View.Snapshot!;
         var offer = snapshot.GetMetadata(snapshot.Identity).Offer;
         var isAnnounced = offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
-        return _refusal ?? View.Misconfiguration ?? (isAnnounced ? null : View.OfferRefusal);
+        return _refusal ?? View.Permit.Misconfiguration ?? (isAnnounced ? null : View.OfferRefusal);
     }
 
     private void Compete(bool competes)

@@ -106,7 +106,7 @@ internal sealed class DirectoryGuard(
                 Dispose();
 
                 // A member that still looks for its cluster may belong to the owner's.
-                if (member.View.Admission == Admission.Admitted)
+                if (member.View.Permit.Admission == Admission.Admitted)
                 {
                     Note!.RecordRefusal();
                 }

@@ -57,12 +57,12 @@ internal sealed class LoginGate(IMemberContext member, KeyRingStore store, KeyRi
 
     private Task HandleAsync(HttpContext context, RequestDelegate rest)
     {
-        if (!_isAdmitted && member.View is var view)
+        if (!_isAdmitted && member.View.Permit is var permit)
         {
-            _isAdmitted = view.Admission != Admission.Waiting;
+            _isAdmitted = permit.MayServe;
 
             // Without an obstacle, the wait is that of a normal start, and the other instances get the key in a moment.
-            if (!_isAdmitted && view.AdmissionObstacle is not null)
+            if (!_isAdmitted && permit.Obstacle is not null)
             {
                 context.Response.OnStarting(() => RefuseProtectedCookie(context.Response));
             }
@@ -102,7 +102,7 @@ internal sealed class LoginGate(IMemberContext member, KeyRingStore store, KeyRi
         }
 
         await waits.LookForAsync(unknown).ConfigureAwait(false);
-        return member.View.Admission != Admission.Waiting || unknown.TrueForAll(store.Replica.Knows);
+        return member.View.Permit.MayServe || unknown.TrueForAll(store.Replica.Knows);
     }
 
     // The result is null if all keys are known, so that the usual request allocates nothing.

@@ -16,13 +16,20 @@ public sealed class DriverTests
         var one = Start(seed);
         _cluster.Run(10);
         Assert.Equal(MemberPhase.Seeking, Of(one).Told.Phase);
-        Assert.True(Of(one).Told.Reach.HasFlag(Reach.MayBeCutOff));
+        Assert.False(Of(one).Told.Permit.MayTrustCache);
 
         seed.HasRoute = true;
         seed.Start();
-        _cluster.Within(30, () => Of(one).Told is { Phase: MemberPhase.Joined, Reach: Reach.Normal });
+        _cluster.Within(30, () =>
+            Of(one).Told
+                is {
+                    Phase: MemberPhase.Joined,
+                    Permit: { MayTrustCache: true, MayFoundLease: true },
+                    MayBeUnheard: false
+                }
+        );
         seed.HasRoute = false;
-        _cluster.Within(60, () => Of(one).Told.Reach.HasFlag(Reach.MayBeCutOff));
+        _cluster.Within(60, () => !Of(one).Told.Permit.MayTrustCache);
         one.Leave();
         _cluster.Within(1, () => Of(one).Told.Phase == MemberPhase.Left);
     }

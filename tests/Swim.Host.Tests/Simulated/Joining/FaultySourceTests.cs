@@ -45,12 +45,12 @@ public sealed class FaultySourceTests
         var provider = new ScriptedSeeds { Seeds = null };
         var member = _cluster.Start(VirtualCluster.Defaults with { SeedProviders = [provider] });
         _cluster.Run(300);
-        Assert.True(member.Parts.Reach.AwaitsAdmission);
+        Assert.False(member.Parts.Permit.MayFoundLease);
         Assert.Contains("ScriptedSeeds has failed", member.Hint(SwimHintKind.NoAnswer)?.Text);
         Assert.Equal(1, member.Logged(TestLog.SeedsUnavailable));
 
         provider.Seeds = [member.Seed];
-        _cluster.Within(10, () => !member.Parts.Reach.AwaitsAdmission);
+        _cluster.Within(10, () => member.Parts.Permit.MayFoundLease);
         Assert.Null(member.Hint(SwimHintKind.NoAnswer));
     }
 

@@ -49,7 +49,7 @@ public sealed class LoneReadinessTests
         _cluster.Names["pods"] = [added.EndPoint, IPEndPoint.Parse("192.0.2.9:7946")];
         _cluster.LookupSeconds = 0.2;
         added.Start();
-        Assert.Equal(aloneAfter == 0 ? Readiness.Alone : Readiness.Unadmitted, added.Parts.ReadReadiness());
+        Assert.Equal(aloneAfter == 0 ? Admission.Assumed : Admission.Waiting, added.Parts.Permit.Admission);
         _cluster.Run(60);
         Assert.False(added.Process.IsReady);
 
@@ -75,7 +75,7 @@ public sealed class LoneReadinessTests
         var provider = new ScriptedSeeds();
         var only = _cluster.Start(Defaults with { SeedProviders = [provider] });
         _cluster.Run(300);
-        Assert.Equal(Readiness.Unadmitted, only.Parts.ReadReadiness());
+        Assert.False(only.Parts.Permit.MayServe);
         Assert.Contains("no addresses from its file or providers", only.Hint(SwimHintKind.NotAdmitted)?.Text);
 
         provider.Seeds = [only.Seed];
@@ -169,15 +169,14 @@ public sealed class LoneReadinessTests
     }
 
     [Theory]
-    [InlineData(false, "Fetching")]
-    [InlineData(true, "Ready")]
+    [InlineData(false)]
+    [InlineData(true)]
     public void R17_12_A_member_that_has_begun_a_cluster_waits_only_for_the_state_of_an_older_one(
-        bool isNewcomer,
-        string readiness
+        bool isNewcomer
     ) =>
         Assert.Equal(
-            readiness,
-            $"{Life.AtStart(seeks: false, syncs: true, Admission.Admitted).Meet(joins: true, isNewcomer).Readiness}"
+            isNewcomer,
+            Life.AtStart(seeks: false, syncs: true, Admission.Admitted).Meet(joins: true, isNewcomer).CanServe
         );
 
     [Theory]

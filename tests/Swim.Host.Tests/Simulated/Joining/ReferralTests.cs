@@ -58,7 +58,10 @@ public sealed class ReferralTests
 
         _cluster.Run(0.2);
         Assert.True(first.Process.IsReady);
-        Assert.Equal(Reach.Normal, first.Process.Context.View.Reach);
+        Assert.True(
+            first.Process.Context.View
+                is { Permit: { MayTrustCache: true, MayFoundLease: true }, MayBeUnheard: false }
+        );
         Assert.DoesNotContain(first.Process.Log.Entries(), entry => entry.Level >= LogLevel.Warning);
     }
 
@@ -73,7 +76,7 @@ public sealed class ReferralTests
         _cluster.Run(200);
 
         Assert.False(added.Process.IsReady);
-        Assert.True(added.Process.Context.View.Reach.HasFlag(Reach.AwaitsAdmission));
+        Assert.False(added.Parts.Permit.MayFoundLease);
     }
 
     [Theory]
@@ -112,8 +115,8 @@ public sealed class ReferralTests
         first.Start();
 
         _cluster.Run(4);
-        Assert.True(first.Parts.Reach.MayBeCutOff);
-        _cluster.Within(1, () => !first.Parts.Reach.MayBeCutOff);
+        Assert.False(first.Parts.Permit.MayTrustCache);
+        _cluster.Within(1, () => first.Parts.Permit.MayTrustCache);
     }
 
     [Theory]
@@ -277,7 +280,7 @@ public sealed class ReferralTests
         }
 
         _cluster.Run(8);
-        Assert.False(all[0].Parts.Reach.MayBeCutOff);
+        Assert.True(all[0].Parts.Permit.MayTrustCache);
     }
 
     [Fact]

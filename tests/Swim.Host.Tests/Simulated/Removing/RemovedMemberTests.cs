@@ -140,13 +140,13 @@ public sealed class RemovedMemberTests
 
         all[2].Remove(all[0]);
         _cluster.Run(6);
-        Assert.True(all[2].Parts.Reach.MayBeCutOff);
+        Assert.False(all[2].Parts.Permit.MayTrustCache);
         Assert.Equal([all[1].EndPoint], MembersFile.Parse(all[2].MembersLines!).Members);
 
         all[2].Remove(all[1]);
         _cluster.Run(30);
         Assert.Empty(all[2].Hints);
-        Assert.False(all[2].Parts.Reach.MayBeUnheard);
+        Assert.False(all[2].Parts.Contact.MayBeUnheard);
         Assert.Empty(MembersFile.Parse(all[2].MembersLines!).Members);
     }
 

@@ -23,9 +23,7 @@ internal sealed class ReadinessChecker
         _run = run;
         _process = process;
         _all = earlier;
-        _peers = run.Fleet.Running.FindAll(one =>
-            one != process && one.Parts.ReadReadiness() == Readiness.Ready
-        );
+        _peers = run.Fleet.Running.FindAll(one => one != process && one.IsHealthy);
         var data = _peers.ConvertAll(one => one.Member.Snapshot.Data);
         _missing = (data.FirstOrDefault()?.Items ?? [])
             .Where(item => item.Kind == SharedItemKind.State && !data.Exists(other => other.Lacks(item)))

@@ -60,7 +60,7 @@ public sealed class FoundingTests : LeasedCluster
         }
 
         Cluster.Run(0.3);
-        Assert.Null(survivor.Process.Context.LastAnsweredProbe);
+        Assert.False(survivor.Process.Context.View.HasAnsweredProbe);
 
         if (isMachineLost)
         {

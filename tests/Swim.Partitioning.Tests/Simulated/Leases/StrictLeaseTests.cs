@@ -148,7 +148,7 @@ public sealed class StrictLeaseTests : LeasedCluster
         Cluster.Run(200);
 
         Assert.Null(Assert.Single(Job.History).CancelledAt);
-        Assert.True(all[3].Parts.Reach.AwaitsAdmission);
+        Assert.False(all[3].Parts.Permit.MayFoundLease);
     }
 
     [Fact]

@@ -143,7 +143,7 @@ public sealed class AvailabilityTests : SeededService
 
         Cluster.Within(StartSeconds, () => HasHolder && all[0].Process.IsReady && all[1].Process.IsReady);
         Cluster.Run(60);
-        Assert.Equal(Readiness.Unadmitted, all[2].Parts.ReadReadiness());
+        Assert.False(all[2].Parts.Permit.MayServe);
     }
 
     [Fact]

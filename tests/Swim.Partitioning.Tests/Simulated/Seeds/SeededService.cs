@@ -86,7 +86,7 @@ public abstract class SeededService : LeasedCluster
 
     private protected static void AssertWaits(VirtualMachine machine, string reason)
     {
-        Assert.Equal(Readiness.Unadmitted, machine.Parts.ReadReadiness());
+        Assert.False(machine.Parts.Permit.MayServe);
         Assert.Matches($"waits.*{reason}.*run: swim join", machine.Hint(SwimHintKind.NotAdmitted)?.Text);
         Assert.Contains(machine.Process.Log.Entries(NotAdmitted), entry => entry.Message.Contains(reason));
     }

@@ -50,7 +50,7 @@ public sealed class SilenceTests : SeededService
         Cluster.Run(LongSeconds);
 
         Assert.True(added.Sees(agent));
-        Assert.Equal(Readiness.Unadmitted, added.Parts.ReadReadiness());
+        Assert.False(added.Parts.Permit.MayServe);
         AssertWaits(agent, "members that wait for their own seeds");
         Cluster.Balancer.Machines = [.. old];
         Cluster.Network.Heal();
@@ -280,7 +280,7 @@ public sealed class SilenceTests : SeededService
         all[0].Start();
         Cluster.Run(LongSeconds);
 
-        Assert.Equal(Readiness.Alone, all[0].Parts.ReadReadiness());
+        Assert.True(all[0].Member.Life.Now is { CanServe: true, Admission: Admission.Assumed });
         Assert.Equal(beginsAfter + 10, (int?)Job.History.SingleOrDefault()?.BeganAt);
     }
 

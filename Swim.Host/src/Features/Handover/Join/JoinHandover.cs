@@ -43,8 +43,7 @@ internal sealed class JoinHandover(
 
     private TimeSpan Period => member.Options.Config.ProbePeriod;
 
-    private TimeSpan? AloneAfter =>
-        member.Options.AloneAfter == Timeout.InfiniteTimeSpan ? null : member.Options.AloneAfter;
+    private TimeSpan? AloneAfter => member.Policy.AloneAfter;
 
     public override void Start()
     {

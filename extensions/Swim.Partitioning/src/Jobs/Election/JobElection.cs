@@ -131,7 +131,7 @@ internal sealed class JobElection(
 
         // A job with a lease waits for admission in that lease, because its MaxPartitionTime may end the wait.
         var admission =
-            view.Member.IsSeeking || (lease is null && view.Member.Admission == Admission.Waiting)
+            view.Member.IsSeeking || (lease is null && !view.Member.Permit.MayServe)
                 ? LeaseReasons.NotAdmitted(view.Member)
                 : null;
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
@@ -140,7 +140,7 @@ internal sealed class JobElection(
         var reason = candidates.Length switch
         {
             _ when !isMember => "this member has left the cluster, or was declared down",
-            _ when view.Member.Misconfiguration is { } why =>
+            _ when view.Member.Permit.Misconfiguration is { } why =>
                 $"it may be running at the seeds. {why.TrimEnd('.')}",
             _ when admission is not null => admission.Reason,
             0 => "its Filter chooses no member. Give a member the name or the tags that it asks for",
@@ -154,10 +154,14 @@ internal sealed class JobElection(
         };
 
         var mayRun =
-            isOurs && isMember && !lacksMembers && admission is null && view.Member.Misconfiguration is null;
+            isOurs
+            && isMember
+            && !lacksMembers
+            && admission is null
+            && view.Member.Permit.Misconfiguration is null;
         var isStuck =
             lacksMembers
-            || view.Member.Misconfiguration is not null
+            || view.Member.Permit.Misconfiguration is not null
             || (isMember && admission?.IsStuck == true)
             || (mayRun && lease?.IsStuck == true);
         Explain(

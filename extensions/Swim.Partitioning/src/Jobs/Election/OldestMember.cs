@@ -26,7 +26,7 @@ internal sealed class OldestMember(JobIdentity job, ClusterJobOptions options)
     public bool UpdateBlackout(JobView view, bool usesLease)
     {
         var isAlone = !usesLease && HasLostOlderBySilence(view.Snapshot);
-        return _blackout.Update(isAlone, view.Member.Reach.HasFlag(Reach.OthersGone), view.Elapsed);
+        return _blackout.Update(isAlone, view.Member.AreOthersGone, view.Elapsed);
     }
 
     /// <summary>

@@ -3,15 +3,19 @@ using Swim.Core;
 namespace Swim.Host;
 
 /// <summary>
-/// Decides whether other members may be running although this member cannot reach them. Leases and caches act on the result (R21.3, R22.5). The loop writes
-/// the state, and any thread may read the properties.
+/// Decides whether other members may be running although this member hears none of them (R21.3, R22.5). The loop writes the state, and any thread may read
+/// the properties.
 /// </summary>
-internal sealed class MemberReach(HostedMember member) : Feature, IEvidenceReader<NodeIdentity>
+internal sealed class OwnContact(HostedMember member) : Feature, IEvidenceReader<NodeIdentity>
 {
+    // An answer counts for this many probes.
+    private const int RecentProbes = 128;
+
     // The active members whose machines have refused a connection since the last packet, and those to which this machine could not send.
     private readonly HashSet<NodeIdentity> _refusing = [];
     private readonly HashSet<NodeIdentity> _unsent = [];
     private volatile Contact _contact;
+    private volatile int _unansweredInRow = RecentProbes;
 
     private enum Contact
     {
@@ -31,33 +35,19 @@ internal sealed class MemberReach(HostedMember member) : Feature, IEvidenceReade
     /// <summary>Whether this member hears no other member, and their machines refuse its connections.</summary>
     public bool AreOthersGone => _contact == Contact.OthersGone;
 
-    /// <summary>Whether this member hears no other member, or is not admitted, although others may be running.</summary>
-    public bool MayBeCutOff => MaySeedsRun || _contact == Contact.Lost;
+    /// <summary>Whether this member hears no other member, although the others may be running.</summary>
+    public bool IsLost => _contact == Contact.Lost;
 
-    /// <summary>R17.12: whether leases wait for admission. A value of <c>AloneAfter</c> frees them, unless the options say otherwise.</summary>
-    public bool AwaitsAdmission =>
-        MaySeedsRun
-        && (
-            member.Life.Now.Admission < Admission.Assumed
-            || member.Options.StrictGuarantees
-            || (member.Options.LeasesWaitForSeeds && member.Options.AloneAfter != TimeSpan.Zero)
-        );
+    /// <summary>Whether another member has answered a recent probe.</summary>
+    public bool HasAnsweredProbe => _unansweredInRow < RecentProbes;
 
     /// <summary>
     /// Whether other members may be running that do not hear this member: it has lost them all, or it knows of others and none has answered a probe. It is
     /// false if the options say not to wait for others, unless the member is strict.
     /// </summary>
     public bool MayBeUnheard =>
-        (member.Options.AloneAfter != TimeSpan.Zero || member.Options.StrictGuarantees)
-        && (_contact == Contact.Lost || (member.Telemetry.LastAnsweredProbe is null && KnowsOfOthers));
-
-    private bool MaySeedsRun =>
-        member.Life.Now.Admission switch
-        {
-            Admission.Admitted => false,
-            Admission.Assumed => !member.Seeds.WereAllClosed || member.Options.StrictGuarantees,
-            _ => true,
-        };
+        member.Policy is { WaitsForSeeds: true } or { IsStrict: true }
+        && (IsLost || (!HasAnsweredProbe && KnowsOfOthers));
 
     private bool KnowsOfOthers =>
         member.Snapshot is var now && (now.Members.Count > 0 || !now.UnconfirmedDowns.All(now.IsRemoved));
@@ -96,6 +86,9 @@ internal sealed class MemberReach(HostedMember member) : Feature, IEvidenceReade
 
         NextReader.Showed(self, evidence);
     }
+
+    public override void Probed(in SwimProbe probe) =>
+        _unansweredInRow = probe.RoundTrip is null ? Math.Min(_unansweredInRow + 1, RecentProbes) : 0;
 
     public override void Noticed(Finding finding)
     {
