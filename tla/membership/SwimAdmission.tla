@@ -4,14 +4,17 @@
 (* and one of them may be cut off for any length of time.  The lease is    *)
 (* reduced to its voters and its holder: Lease.tla has its messages and    *)
 (* times.  A fact that the code needs to last, such as a missing listing,  *)
-(* is taken to have lasted.                                                *)
+(* is taken to have lasted.  SwimFounding has the rules by which a denied  *)
+(* name, a sample, a members file and a wrong key bear on a founding.      *)
 EXTENDS FiniteSets, Naturals
 
 CONSTANTS
     Nodes,
-    Forms,      \* of the seeds: "list" of all machines, "first" machine only, "name" that follows the instances, "balancer"
+    Forms,      \* of the seeds: "list" of all machines, "first" machine only, "name" that follows the instances, "balancer",
+                \* "names" of all machines that may be denied, "local" view of a name, or a name beside a "witness"
     MaxEnds,    \* how many processes stop or are lost
-    Safeguards  \* the parts that are on: see `On` below
+    Safeguards, \* the parts that are on: see `On` below
+    Premises    \* those that a model can do without: see `Assumes` below
 
 VARIABLES
     form,
@@ -29,6 +32,9 @@ vars == <<form, process, listed, group, admitted, voters, holders, cut, rejects,
 world == <<form, process, listed, cut, rejects, fuel>>
 
 On(part) == part \in Safeguards
+Assumes(premise) == premise \in Premises
+IsFixedList == form \in {"list", "names"}
+FollowsInstances == form \in {"name", "local", "witness"}
 Up == {n \in Nodes : process[n] \in {"young", "running"}}
 Side(n) == IF n \in cut THEN cut ELSE Nodes \ cut
 Near(n) == group[n] \cap Side(n)
@@ -37,7 +43,7 @@ AreMost(some, all) == 2 * Cardinality(some \cap all) > Cardinality(all)
 Init ==
     /\ form \in Forms
     /\ process = [n \in Nodes |-> "new"]
-    /\ listed = CASE form = "name" -> {} [] form = "first" -> {1} [] OTHER -> Nodes
+    /\ listed = CASE FollowsInstances -> {} [] form = "first" -> {1} [] OTHER -> Nodes
     /\ group = [n \in Nodes |-> {}] /\ voters = group
     /\ admitted = {} /\ holders = {} /\ cut = {} /\ rejects = FALSE
     /\ fuel = [ends |-> MaxEnds, cuts |-> 1]
@@ -47,20 +53,35 @@ Init ==
 LooksClosed(n, m) ==
     IF m \in Side(n) THEN process[m] \in {"new", "stopped"} ELSE rejects /\ ~On("reset")
 
+(* A node of Docker Swarm hides the tasks that it cannot reach. *)
+Answer(n) == IF form = "local" THEN listed \cap Side(n) ELSE listed
+
+(* Each process has a row from its start.  The premise: one that is cut off from its peers still reaches the database. *)
+RowHasStopped(m) ==
+    form = "witness" /\ (process[m] \in {"stopped", "lost"} \/ (m \in cut \cap Up /\ ~Assumes("renewals")))
+
+IsVacant(n, m) == (On("closed") /\ LooksClosed(n, m)) \/ (On("vacantRow") /\ RowHasStopped(m)) \/ ~On("silence")
+
 (* A balancer hides its instances, so it is one seed, which the group has once two members have met through it. *)
 HasMostSeeds(n, members) ==
-    LET mayRun == {m \in listed : m \in Near(n) \/ ~((On("closed") /\ LooksClosed(n, m)) \/ ~On("silence"))}
+    LET mayRun == {m \in Answer(n) : m \in Near(n) \/ ~IsVacant(n, m)}
     IN  IF form = "balancer" THEN Cardinality(members) > (IF On("balancer") THEN 1 ELSE 0)
         ELSE (members \cap mayRun # {} \/ ~On("seed")) /\ AreMost(members \cup {n}, mayRun \cup {n})
 
 (* A member remembers a rejection until it has met that seed, or has found it closed.  Most seeds of a fixed list outweigh it. *)
-IsRefused(n) == On("refusal") /\ form # "list" /\ On("reset") /\ rejects /\ (listed \cap Up) \ Near(n) # {}
+IsRefused(n) == On("refusal") /\ ~IsFixedList /\ On("reset") /\ rejects /\ (Answer(n) \cap Up) \ Near(n) # {}
 
 IsWilling(n) == (process[n] = "running" \/ ~On("discovery")) /\ HasMostSeeds(n, Near(n)) /\ ~IsRefused(n)
 
-IsLost(n, m) == LooksClosed(n, m) \/ (On("listing") /\ form = "name" /\ m \notin listed) \/ ~On("evidence")
+(* Only a successful and complete answer counts.  The name server may deny any other machine's name at any time. *)
+IsUnlisted(n, m) ==
+    CASE form = "names" -> ~On("denial")
+      [] form = "local" -> ~On("localView") /\ m \notin Answer(n)
+      [] OTHER -> On("listing") /\ FollowsInstances /\ m \notin listed
 
-MayHaveSuccessor(n) == On("successors") /\ form = "name" /\ \E m \in listed \ Near(n) : ~IsLost(n, m)
+IsLost(n, m) == LooksClosed(n, m) \/ IsUnlisted(n, m) \/ (On("lostRow") /\ RowHasStopped(m)) \/ ~On("evidence")
+
+MayHaveSuccessor(n) == On("successors") /\ FollowsInstances /\ \E m \in Answer(n) \ Near(n) : ~IsLost(n, m)
 
 (* Of equal halves, the one with the holder continues. *)
 HasQuorum(n, near) ==
@@ -110,19 +131,20 @@ Act == \E n \in Nodes : Settle(n) \/ Found(n) \/ Hold(n) \/ \E m \in Nodes : Mee
 -----------------------------------------------------------------------------
 (* What happens to the members.  Each step keeps the premises. *)
 (* The premise: the instances that start while they are cut off from a cluster are not most of the seeds that have a machine in use. *)
-(* Only a fixed list needs it while a seed rejects them. *)
+(* Only a fixed list needs it while a seed rejects them.  In a local view, they must not even be most of the seeds on their own side. *)
 AreNewMostSeeds(up, seeds, side, isRejecting) ==
     \E n \in up \ admitted :
         LET own == IF n \in side THEN side ELSE Nodes \ side
             new == (up \cap own) \ admitted
-            closed == {m \in own \ up : process[m] # "lost"}
-        IN  /\ (up \ own) # {} /\ ~(isRejecting /\ form # "list" /\ (up \cap seeds) \ own # {})
-            /\ IF form = "balancer" THEN Cardinality(new) > 1 ELSE AreMost(new, seeds \ closed)
+            shown == IF form = "local" /\ Assumes("noHiddenCluster") THEN seeds \cap own ELSE seeds
+            vacant == IF form = "witness" THEN Nodes \ up ELSE {m \in own \ up : process[m] # "lost"}
+        IN  /\ (up \ own) # {} /\ ~(isRejecting /\ ~IsFixedList /\ (up \cap shown) \ own # {})
+            /\ IF form = "balancer" THEN Cardinality(new) > 1 ELSE AreMost(new, shown \ vacant)
 
 Start(n) ==
     /\ process[n] = "new" \/ (process[n] = "stopped" /\ cut = {})
     /\ process' = [process EXCEPT ![n] = "young"]
-    /\ listed' = IF form = "name" THEN listed \cup {n} ELSE listed
+    /\ listed' = IF FollowsInstances THEN listed \cup {n} ELSE listed
     /\ group' = [group EXCEPT ![n] = {n}]
     /\ voters' = [k \in Nodes |-> voters[k] \ {n}]
     \* The premise behind a balancer: two new members do not meet only each other.
@@ -143,7 +165,7 @@ End(n, how) ==
 
 (* The premise: the seeds keep listing an instance that runs. *)
 Unlist(n) ==
-    /\ form = "name" /\ n \in listed \ Up
+    /\ FollowsInstances /\ n \in listed \ Up
     /\ listed' = listed \ {n}
     /\ ~AreNewMostSeeds(Up, listed', cut, rejects)
     /\ UNCHANGED <<form, process, group, admitted, voters, holders, cut, rejects, fuel>>
@@ -170,12 +192,12 @@ Spec == Init /\ [][Next]_vars /\ WF_vars(Act)
 -----------------------------------------------------------------------------
 NoSecondLease == Cardinality(holders) <= 1
 
-(* The instances run and reach each other, and they include a seed.  Only a name can stop listing a lost machine. *)
+(* The instances run and reach each other, and they include a seed.  Only a name's whole answer or a witness shows that a machine is lost. *)
 IsCalm ==
     /\ cut = {} /\ Up \cap listed # {}
     /\ form = "balancer" => Cardinality(Up) > 1
-    /\ \A n \in Nodes : process[n] = "lost" => form = "name" /\ n \notin listed
-    /\ form = "name" => listed = Up
+    /\ \A n \in Nodes : process[n] = "lost" => form = "witness" \/ (form = "name" /\ n \notin listed)
+    /\ form \in {"name", "local"} => listed = Up
 
 CalmClusterGetsHolder == IsCalm ~> (holders # {} \/ ~IsCalm)
 =============================================================================
