@@ -26,6 +26,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
 
     /// <summary>What the name server knows.</summary>
     public Dictionary<string, IPEndPoint[]> Names { get; } = [];
+    public VirtualResolver Resolver => field ??= new(this);
     public bool IsNameServerDown { get; set; }
     public double LookupSeconds { get; set; } = 0.002;
     public bool BlocksDatagrams { get; set; }

@@ -46,6 +46,9 @@ internal sealed class VirtualMachine(VirtualCluster cluster, int number) : ISwim
     /// <summary>The addresses from which the member chooses its own; null if the member is bound to <see cref="EndPoint"/>.</summary>
     public OwnAddress[]? Addresses { get; set; }
 
+    /// <summary>The name that its hosts file gives to its own address; null for none.</summary>
+    public string? HostName { get; set; }
+
     public bool HasRoute { get; set; } = true;
 
     /// <summary>Whether the machine is off the network without noticing that. Another machine may have its address meanwhile.</summary>

@@ -371,11 +371,9 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
                 ),
                 SaveKeys or SaveFile when _machine.IsDiskFull => new IOException("No space left on device"),
                 SaveFile save => _machine.MembersLines = save.Lines,
-                LookUp when _cluster.IsNameServerDown => new SocketException((int)SocketError.TryAgain),
                 LookUp name => ResolvedSeed.Of(
                     name.Seed,
-                    _cluster.Names.GetValueOrDefault(name.Seed.Host)
-                        ?? throw new SocketException((int)SocketError.HostNotFound)
+                    _cluster.Resolver.Resolve(_machine, name.Seed.Host)
                 ),
                 _ => Host.Errands.RunAsync(errand, Member.Options, default).GetAwaiter().GetResult(),
             };

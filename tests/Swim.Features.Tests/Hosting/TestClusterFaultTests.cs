@@ -129,9 +129,9 @@ public sealed class TestClusterFaultTests : IAsyncLifetime
         await AdvanceAsync(5);
 
         var context = hosts[0].Services.GetMemberContext("");
-        context.CheckPortOf(hosts[2].Cluster.Identity);
+        context.Await(AwaitedVerdict.Ended, hosts[2].Cluster.Identity);
         await _cluster.WaitUntilFormedAsync(Deadline.Token);
-        context.CheckPortOf(hosts[2].Cluster.Identity);
+        context.Await(AwaitedVerdict.Ended, hosts[2].Cluster.Identity);
         await AdvanceAsync(5);
 
         Assert.Equal(Fate.Unknown, context.StateOf(hosts[2].Cluster.Identity).Fate);

@@ -28,6 +28,9 @@ public abstract class SeededService : LeasedCluster
         set => _table.IsDown = value;
     }
 
+    /// <summary>Whether the machines that are added from now on keep a members file, as a service does by default.</summary>
+    private protected bool HasMembersFiles { get; set; }
+
     private protected bool HasHolder => Job.Runners.Any(one => !one.IsUnplugged);
 
     /// <summary>Adds machines that have not started. The seeds list all of them.</summary>
@@ -69,6 +72,7 @@ public abstract class SeededService : LeasedCluster
         foreach (var machine in machines)
         {
             Cluster.Names["web"] = [.. Cluster.Names.GetValueOrDefault("web", []), machine.EndPoint];
+            Cluster.Names["tasks.web"] = Cluster.Names["web"];
             Cluster.Names[$"web-{machine.Number}"] = [machine.EndPoint];
         }
     }
@@ -100,6 +104,7 @@ public abstract class SeededService : LeasedCluster
             "the other addresses" => [.. _listed.Except([machine]).Select(one => $"{one.EndPoint}")],
             "the first address" => [$"{_listed[0].EndPoint}"],
             "one name" => ["web"],
+            "the tasks of a swarm" => ["tasks.web"],
             "a name for each" => [.. _listed.Select(one => $"web-{one.Number}")],
             "a balancer" => [$"{VirtualBalancer.EndPoint}"],
             "a table" => [],
@@ -110,6 +115,7 @@ public abstract class SeededService : LeasedCluster
         {
             Seeds = [.. seeds.Select(SeedAddress.Parse)],
             SeedProviders = _form == "a table" ? [_table] : [],
+            MembersPath = HasMembersFiles ? "members" : null,
         };
     }
 
