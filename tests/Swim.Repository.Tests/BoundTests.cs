@@ -20,6 +20,8 @@ public sealed class BoundTests
         "SwimNodeOptions.NodeName",
         // An empty name, as from an empty environment variable, means none.
         "SwimOptions.InstanceOf",
+        // An empty path turns the default file off.
+        "SwimOptions.MembersFile",
         // The first call says that there is no such member.
         "SwimServiceEndpointProviderOptions.Cluster",
     ];

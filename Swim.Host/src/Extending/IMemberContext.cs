@@ -32,6 +32,9 @@ internal interface IMemberContext
     /// <inheritdoc cref="Policy.IsStrict"/>
     bool IsStrict { get; }
 
+    /// <inheritdoc cref="Policy.DetectsCrashes"/>
+    bool DetectsCrashes { get; }
+
     MessagingOptions Messaging { get; }
 
     /// <summary>Decides by their tags which members may see this member's pages and control its jobs; null if all may.</summary>
@@ -62,6 +65,9 @@ internal interface IMemberContext
 
     /// <summary>Has the member look for a verdict on a silent process, which the <see cref="View"/> shows later. The caller repeats the call while it waits.</summary>
     void Await(AwaitedVerdict verdict, NodeIdentity process);
+
+    /// <summary>Sets <see cref="Judge.Unrenewed"/>.</summary>
+    void NoteUnrenewed(NodeIdentity[] addresses);
 
     /// <summary>Wraps a logger, so that it adds the names of members, escapes control codes, and never makes a caller wait.</summary>
     ILogger CreateLogger(ILogger logger);

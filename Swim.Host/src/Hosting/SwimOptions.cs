@@ -129,7 +129,10 @@ public sealed class SwimOptions
     /// </summary>
     public string? SeedsFile { get; set; }
 
-    /// <inheritdoc cref="SwimNodeOptions.MembersPath"/>
+    /// <summary>
+    /// The path of a file in which the member remembers other members over a restart; empty for none. With null, a
+    /// service outside Development that has a fixed port uses a file in systemd's state directory or in the user's profile.
+    /// </summary>
     public string? MembersFile { get; set; }
 
     /// <summary>

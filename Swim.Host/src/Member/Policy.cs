@@ -6,7 +6,7 @@ internal sealed class Policy(SwimNodeOptions options)
     /// <summary>R25.1: whether the member infers nothing from a closed port, a missing name or the passing of time.</summary>
     public bool IsStrict { get; } = options.StrictGuarantees;
 
-    /// <summary>Whether closed ports prove that a member has crashed.</summary>
+    /// <summary>Whether closed ports prove that a member has crashed, has ended or is lost. A closed seed is vacant either way.</summary>
     public bool DetectsCrashes { get; } = options.FastCrashDetection;
 
     /// <summary>R17.12: the time after which the member acts without admission; null if it never does.</summary>

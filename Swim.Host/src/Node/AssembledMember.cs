@@ -37,8 +37,11 @@ internal sealed class AssembledMember
     public AssembledMember(SwimNodeOptions options, Surroundings world, InstanceMaker create)
     {
         var identity = FirstIdentity(world.Advertised, world);
+        var former = FormerRunOf(options, world, identity);
+        world = former is null && options.HasDefaultMembersPath ? world with { Remembered = null } : world;
         var seeds = SeedsOf(options, world, identity);
         Member = Create(options, world, create, identity, seeds, out var signatures);
+        Member.Seeds.Former = former;
         var dialer = new SeedDialer(Member);
         var wire = signatures is null ? options.WireProtocol?.Name ?? "" : IncarnationSignatures.RecordedName;
         Joiner = Member.Seeds.HasSources ? new Joiner(Member, dialer) : null;
@@ -123,6 +126,17 @@ internal sealed class AssembledMember
 
     /// <summary>Any thread may read it.</summary>
     public Permit Permit => Admitter.PermitOf(Member.Life.Now);
+
+    /// <summary>R17.12: the members file tells of a former run only if the member still has its address, its cluster name and one of its keys.</summary>
+    private static FormerRun? FormerRunOf(SwimNodeOptions options, Surroundings world, NodeIdentity identity)
+    {
+        var setups = MembersFile.SetupsOf(
+            identity.EndPoint,
+            [options.ClusterName, .. options.AcceptedClusterNames],
+            world.Keys
+        );
+        return world.Remembered is { } file && file.Setups.Intersect(setups).Any() ? new(file.Leavers) : null;
+    }
 
     /// <summary>Returns the configured and the remembered seeds. All members can have the same list, because each leaves out itself.</summary>
     private static SeedAddress[] SeedsOf(

@@ -107,6 +107,8 @@ internal sealed class MemberContext : IMemberContext
 
     public bool IsStrict => _member?.Parts.Member.Policy.IsStrict == true;
 
+    public bool DetectsCrashes => _member?.Parts.Member.Policy.DetectsCrashes == true;
+
     public MemberView View
     {
         get
@@ -244,6 +246,8 @@ internal sealed class MemberContext : IMemberContext
         new(Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));
 
     public void Await(AwaitedVerdict verdict, NodeIdentity process) => _member?.Await(verdict, process);
+
+    public void NoteUnrenewed(NodeIdentity[] addresses) => _member?.NoteUnrenewed(addresses);
 
     public ILogger CreateLogger(ILogger logger) =>
         new NamingLog(_scheduler.Queue(logger))

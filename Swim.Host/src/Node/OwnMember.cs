@@ -45,6 +45,8 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     public void Await(AwaitedVerdict verdict, NodeIdentity process) =>
         post(() => Member.Judge.Await(verdict, process));
 
+    public void NoteUnrenewed(NodeIdentity[] addresses) => post(() => Member.Judge.Unrenewed = addresses);
+
     public void SetHint(SwimHintKind kind, string subject, string? text) =>
         parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow());
 

@@ -217,7 +217,7 @@ public sealed partial record SwimNodeOptions
     /// rejoin without seeds after a restart; null for none.
     /// </summary>
     /// <remarks>
-    /// Each member needs its own file. The member rewrites it at most every five seconds. A damaged file is
+    /// Each member needs its own file. The member saves changes within five seconds. A damaged file is
     /// logged and replaced.
     /// </remarks>
     public string? MembersPath { get; init; }
@@ -388,6 +388,9 @@ public sealed partial record SwimNodeOptions
 
     /// <summary>Whether the user gave no port, so that the node takes a free one if that of <see cref="BindEndPoint"/> is taken.</summary>
     internal bool IsPortOptional { get; init; }
+
+    /// <summary>Whether <see cref="MembersPath"/> is the default of a service, which the user has not chosen.</summary>
+    internal bool HasDefaultMembersPath { get; init; }
 
     /// <summary>Whether this is a service in Development that has the default address on loopback.</summary>
     internal bool HasDevelopmentBind { get; init; }

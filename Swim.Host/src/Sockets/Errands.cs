@@ -28,6 +28,11 @@ internal static class Errands
                 save.Provider.SaveKeys(save.Keys);
                 return null;
             case SaveFile save:
+                if (options.HasDefaultMembersPath)
+                {
+                    Directory.CreateDirectory(Path.GetDirectoryName(save.Path)!);
+                }
+
                 TextFile.Replace(save.Path, save.Lines);
                 return null;
             case ListAddresses list:

@@ -9,22 +9,26 @@ internal sealed class TcpPortCheck : IServedSocket
 #pragma warning restore CA1001
 {
     private readonly IPEndPoint _remote;
+    private readonly TimeSpan _holdTime;
     private readonly SocketThread _thread;
     private readonly ITimer _timeout;
     private Action<DialEnd>? _ended;
     private Socket? _socket;
 
-    private TcpPortCheck(IPEndPoint remote, SocketThread thread, Action<DialEnd> ended)
+    private TcpPortCheck(CheckTcpPort check, SocketThread thread, Action<DialEnd> ended)
     {
-        _remote = remote;
+        (_remote, _holdTime) = (check.EndPoint, check.HoldTime);
         _thread = thread;
         _ended = ended;
-        _timeout = thread.CreateTimer(TimeProvider.System, () => End(SocketError.TimedOut));
+        _timeout = thread.CreateTimer(TimeProvider.System, () =>
+            End(WantsToRead ? DialEnd.Connected : DialEnd.Ignored)
+        );
     }
 
-    public bool WantsToRead => false;
+    /// <summary>Whether the connection is open, and is held.</summary>
+    public bool WantsToRead { get; private set; }
 
-    public bool WantsToWrite => true;
+    public bool WantsToWrite => !WantsToRead;
 
     /// <param name="source">The local address to connect from, so that firewalls treat the check like the member's streams.</param>
     /// <param name="thread">Runs the check, and calls back.</param>
@@ -33,15 +37,36 @@ internal sealed class TcpPortCheck : IServedSocket
         IPAddress source,
         SocketThread thread,
         Action<DialEnd> ended
-    ) => thread.Post(() => new TcpPortCheck(check.EndPoint, thread, ended).Begin(source, check.Timeout));
+    ) => thread.Post(() => new TcpPortCheck(check, thread, ended).Begin(source, check.Timeout));
 
-    public void Read() { }
+    public void Read()
+    {
+        if (WantsToRead)
+        {
+            // A server of another protocol may speak first.
+            End(
+                _socket!.Receive(new byte[1], SocketFlags.None, out _) > 0
+                    ? DialEnd.Connected
+                    : DialEnd.Closed
+            );
+        }
+    }
 
     public void Write()
     {
         try
         {
-            End(ConnectResult.Of(_socket!, _remote));
+            var result = ConnectResult.Of(_socket!, _remote);
+            WantsToRead = result == SocketError.Success && _holdTime > TimeSpan.Zero;
+
+            if (WantsToRead)
+            {
+                _timeout.Change(_holdTime, Timeout.InfiniteTimeSpan);
+            }
+            else
+            {
+                End(result);
+            }
         }
         catch (SocketException exception)
         {
@@ -78,7 +103,10 @@ internal sealed class TcpPortCheck : IServedSocket
         }
     }
 
-    private void End(SocketError error)
+    private void End(SocketError error) =>
+        End(UdpPortCheck.IsMissingLoopback(_remote, error) ? DialEnd.Refused : ConnectResult.EndOf(error));
+
+    private void End(DialEnd end)
     {
         if (_ended is not { } ended)
         {
@@ -93,6 +121,6 @@ internal sealed class TcpPortCheck : IServedSocket
             _thread.Close(_socket);
         }
 
-        ended(UdpPortCheck.IsMissingLoopback(_remote, error) ? DialEnd.Refused : ConnectResult.EndOf(error));
+        ended(end);
     }
 }

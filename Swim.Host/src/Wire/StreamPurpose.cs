@@ -43,6 +43,9 @@ internal enum DialEnd
     /// <summary>A firewall has answered with an ICMP error, or has forbidden the attempt on this machine.</summary>
     Rejected,
     Connected,
+
+    /// <summary>The connection was accepted and closed without a word, as by a sidecar whose process has ended.</summary>
+    Closed,
 }
 
 /// <summary>A stream that could not be connected.</summary>

@@ -173,7 +173,12 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             && delay.Value < errand.Timeout.Ticks
         )
         {
-            cluster.At(cluster.Ticks + Math.Max(delay.Value, TicksOf(0.001)), () => ended(end));
+            var isHeld = end == DialEnd.Connected && errand.HoldTime > TimeSpan.Zero;
+            var ticks =
+                Math.Max(delay.Value, TicksOf(0.001))
+                + (isHeld && other.IsRunning ? errand.HoldTime.Ticks : 0);
+            var result = isHeld && !other.IsRunning ? DialEnd.Closed : end;
+            cluster.At(cluster.Ticks + ticks, () => ended(result));
         }
         else
         {

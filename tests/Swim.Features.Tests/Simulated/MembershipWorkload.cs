@@ -179,18 +179,23 @@ internal sealed class MembershipWorkload : Workload
         Cluster.Within(TimeLeft, () => Fleet.IsWhole, "The instances do not form one cluster");
         Cluster.Within(
             20,
-            () => all.TrueForAll(one => one.MembersLines is { } lines && IsCurrent(MembersFile.Parse(lines))),
+            () =>
+                all.TrueForAll(one =>
+                    one.MembersLines is { } lines && IsCurrent(one, MembersFile.Parse(lines))
+                ),
             "A members file is out of date"
         );
 
-        // A member that is alone keeps the lost members in its file, because the cause may be only its own network.
-        bool IsCurrent(MembersFile file) =>
-            all.Count > 1
-                ? file.Members.Count == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)
-                : file.Members.All(address =>
-                    all[0].Member.Snapshot.TryGetMember(NodeIdentity.Unknown(address), out var known)
-                    && known is { IsActive: false, HasLeft: false }
-                );
+        // R17.12: the file has the active members, and besides those only silent members, which may be running behind a partition.
+        bool IsCurrent(VirtualMachine one, MembersFile file)
+        {
+            var members = file.Members.Select(NodeIdentity.Unknown).ToLookup(one.Member.IsActive);
+            return members[true].Count() == Math.Min(all.Count - 1, RememberedMembers.MaxMembers)
+                && members[false]
+                    .All(address =>
+                        one.Member.Snapshot.TryGetMember(address, out var known) && !known.HasLeft
+                    );
+        }
 
         bool Agree<T>(Func<VirtualMachine, T> view) => all.Select(view).Distinct().Count() == 1;
     }

@@ -10,11 +10,52 @@ public sealed class RememberedMembersTests : NodeTests
         var options = TestCluster.Options with { MembersPath = Folder["members"] };
         var former = Cluster.Start(options, others[0]);
         await former.SeesAsync(others);
+        await Deadline.UntilAsync(() => former.Life.Admission == Admission.Admitted, () => "it is admitted");
         await former.DisposeAsync();
         Assert.Equal(["members"], Folder.Files);
 
         var node = Cluster.Start(options);
         await node.SeesAsync(others);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.1:7946", null, false, "members-10.0.0.1-7946")]
+    [InlineData("10.0.0.1:7946", "own", false, "own")]
+    [InlineData("10.0.0.1:7946", "", false, null)]
+    [InlineData("10.0.0.1:7946", null, true, null)]
+    [InlineData("10.0.0.1:0", null, false, null)]
+    [InlineData("127.0.0.1:7946", null, false, null)]
+    public void R17_12_A_service_that_others_reach_at_a_fixed_port_has_a_file_outside_Development(
+        string bind,
+        string? chosen,
+        bool isDevelopment,
+        string? expected
+    )
+    {
+        using var settings = new MemberSettings(
+            new() { Bind = bind, MembersFile = chosen },
+            null,
+            false,
+            isDevelopment
+        );
+
+        Assert.Equal(expected, Path.GetFileName(settings.Node.MembersPath));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_default_file_gets_its_folder_and_no_warning_if_that_cannot_be_made(bool isWritable)
+    {
+        await File.WriteAllTextAsync(Folder["file"], "", Deadline.Token);
+        var path = Path.Combine(Folder[isWritable ? "folder" : "file"], "swim", "members");
+
+        await Cluster
+            .Start(TestCluster.Options with { MembersPath = path, HasDefaultMembersPath = true })
+            .DisposeAsync();
+
+        Assert.Equal(isWritable, File.Exists(path));
+        Assert.Empty(Cluster.Log.Entries(TestLog.MembersNotSaved));
     }
 
     [Theory]

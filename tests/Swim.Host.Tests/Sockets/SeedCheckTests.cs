@@ -31,6 +31,31 @@ public sealed class SeedCheckTests : NodeTests
         Assert.Equal(SeedPorts.Silent, await CheckAsync(asker, seed.LocalEndPoint));
     }
 
+    [Theory]
+    [InlineData(true, "Closed")]
+    [InlineData(false, "Open")]
+    public async Task R16_10_A_seed_without_UDP_is_closed_if_a_sidecar_closes_the_connection(
+        bool closes,
+        string expected
+    )
+    {
+        var (asker, seed) = (Cluster.Start(), Cluster.Start());
+        var address = seed.LocalEndPoint;
+        await seed.DisposeAsync();
+        using var sidecar = new System.Net.Sockets.TcpListener(address);
+        sidecar.Start();
+
+        var ports = CheckAsync(asker, address);
+        using var accepted = await sidecar.AcceptSocketAsync(Deadline.Token);
+
+        if (closes)
+        {
+            accepted.Close();
+        }
+
+        Assert.Equal(expected, $"{await ports}");
+    }
+
     private static Task<SeedPorts> CheckAsync(SwimNode asker, IPEndPoint seed)
     {
         var ports = new TaskCompletionSource<SeedPorts>(TaskCreationOptions.RunContinuationsAsynchronously);

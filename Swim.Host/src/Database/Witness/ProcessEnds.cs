@@ -5,7 +5,7 @@ namespace Swim.Host;
 /// thread may use this class.
 /// <para>
 /// A firewall or a reused address can produce false evidence. So a member with StrictGuarantees never believes the evidence (R25.1), and a member
-/// whose witness works first checks whether the process still renews its row (R24.6). A row can also stay unchanged because one renewal is late. So
+/// without FastCrashDetection believes no closed port by itself. A member whose witness works first checks whether the process still renews its row (R24.6). A row can also stay unchanged because one renewal is late. So
 /// no verdict is final: the witness keeps reading the row, and a renewal refutes the end. Other features believe the evidence without this check,
 /// because an error costs them little.
 /// </para>
@@ -56,6 +56,11 @@ internal sealed class ProcessEnds(IMemberContext member)
     /// </summary>
     public bool BelievesEnd(NodeIdentity process) =>
         !IsStrict
+        && (
+            member.DetectsCrashes
+            || _witness.Works
+            || member.Snapshot?.StandingOf(process) is Standing.Left or Standing.Replaced
+        )
         && (
             !_witness.IsPresent
             || member.Snapshot?.StandingOf(process) == Standing.Left

@@ -69,10 +69,16 @@ internal sealed class WitnessKeeper(
     private bool _isBusy;
     private bool _isStopped;
     private bool _hasTakenPart;
+    private bool _hasReportedUnrenewed;
 
     private string Cluster => Member.Options!.ClusterName;
 
     private bool HasFailed => Now.Ticks >= _failsAt || Now.Ticks >= _staleAt;
+
+    /// <summary>Whether the member waits longer than in a normal start. The evidence of the rows ends the obstacle a moment before it ends the wait.</summary>
+    private bool AwaitsSeeds =>
+        View.Permit is { Admission: not Admission.Admitted } permit
+        && (permit.Obstacle is not null || _hasReportedUnrenewed);
 
     private bool IsWatching => !NeedsNoRow && (Now.Ticks < _watchUntil || _staleAt is not null);
 
@@ -149,6 +155,12 @@ internal sealed class WitnessKeeper(
         _requests.DropOld(Now.Ticks);
         _hasTakenPart |= View.Phase is MemberPhase.Fetching or MemberPhase.Joined;
 
+        // R17.12: the rows may show that the seeds for which the member waits are gone.
+        if (AwaitsSeeds)
+        {
+            WatchFor(WatchTime);
+        }
+
         // The last read is forgotten after a failure too, because a statement may hang forever, and the read would become ever more outdated.
         if ((!IsWatching || HasFailed) && _rows.Conclusions is not null)
         {
@@ -165,7 +177,26 @@ internal sealed class WitnessKeeper(
         }
 
         Publish();
+        ReportUnrenewed();
         WakeAfter(TimeSpan.FromTicks(ReadPeriod));
+    }
+
+    /// <summary>R17.12: an address counts only if it has a row, because a process without a row may be running without the witness.</summary>
+    private void ReportUnrenewed()
+    {
+        NodeIdentity[] addresses =
+        [
+            .. from row in (AwaitsSeeds ? _rows.Conclusions : null) ?? []
+            group row.Value by NodeIdentity.Unknown(row.Key.EndPoint) into rows
+            where rows.All(row => row.UnchangedFor >= Verdicts.EvidenceTime)
+            select rows.Key,
+        ];
+
+        if (addresses.Length > 0 || _hasReportedUnrenewed)
+        {
+            _hasReportedUnrenewed = addresses.Length > 0;
+            Member.NoteUnrenewed(addresses);
+        }
     }
 
     /// <summary>Deletes the row. Then clears the timeouts by which the witness fails, because no further statement follows.</summary>

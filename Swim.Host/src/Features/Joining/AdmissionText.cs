@@ -25,19 +25,36 @@ internal static class AdmissionText
         var alone =
             member.Policy.IsStrict ? "With StrictGuarantees, most seeds must run."
             : member.Policy.AloneAfter is null
-                ? $"If no other instance runs, set Seeds to this member's advertised address{(member.Options.MembersPath is null ? "" : " and delete its MembersFile")}, or restart it with AloneAfter=30s."
+                ? $"If no other instance runs, set Seeds to this member's advertised address{(member.Options.MembersPath is { } path ? $" and delete {path}" : "")}, or restart it with AloneAfter=30s."
             : "If no other instance runs, turn LeasesWaitForSeeds off.";
+
+        var worst = missing.Select(seed => seed.Standing).DefaultIfEmpty().Max();
 
         return misconfiguration is not null
             ? $"{subject}. {misconfiguration}"
             : $"{subject}. A cluster may be running that it cannot join: {string.Join("; ", reasons)}. "
-                + $"Start or reach those seeds, or correct Seeds. To join a member elsewhere, run: swim join ADDRESS. {alone}";
+                + $"{CureOf(worst, member.Seeds.Lookups.CanChange)} To join a member elsewhere, run: swim join ADDRESS. {alone}";
     }
+
+    /// <param name="canChange">Whether the seeds include a name or a provider.</param>
+    private static string CureOf(SeedStanding standing, bool canChange) =>
+        standing switch
+        {
+            SeedStanding.Refusing =>
+                "Give all instances the same keys and ClusterName, or stop those that are outdated.",
+            SeedStanding.Firewalled =>
+                "Open the firewall, or let the Service list the pods that are not ready.",
+            SeedStanding.Unknown =>
+                "Correct Seeds or the name server, or start the seed whose name sorts first.",
+            SeedStanding.Silent when canChange =>
+                "Let packets pass to those seeds. If their machine is dead, take it out of the seeds, which in Kubernetes is: kubectl delete node NAME.",
+            _ => "Start or reach those seeds, or correct Seeds.",
+        };
 
     private static string ReasonOf(SeedStanding standing) =>
         standing switch
         {
-            SeedStanding.Firewalled => "a firewall rejects its packets for",
+            SeedStanding.Firewalled => "a firewall, or a Service without endpoints, rejects its packets for",
             SeedStanding.Refusing => "its keys or its ClusterName differ from those at",
             SeedStanding.LeadsBack =>
                 "a load balancer may hide other instances, because each request returns from",

@@ -17,8 +17,7 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
     // Limits the reviews in a large group that starts together, because each review reads all seeds.
     private static readonly TimeSpan ReviewDelay = TimeSpan.FromMilliseconds(10);
 
-    private readonly long _patientUntil = member.Clock.After(SeedCensus.Patience);
-    private readonly long _discoverableUntil = Math.Min(
+    private long _discoverableUntil = Math.Min(
         member.Clock.After(member.Options.JoinRetryMax + AnswerTime),
         member.Seeds.AloneAt
     );
@@ -34,6 +33,8 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
     private SeedStates Seeds => member.Seeds;
 
     private Policy Policy => member.Policy;
+
+    private bool IsPatient => member.Clock.Now < SeedCensus.Patience.Ticks;
 
     private bool HasPeers => member.Snapshot.Members.Count > 0;
 
@@ -85,6 +86,18 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
         }
     }
 
+    /// <summary>A member that has no seed but itself does not found while another member is in the middle of joining it.</summary>
+    public override void Arrived(NodeIdentity source, SwimError refusal)
+    {
+        if (Present == Admission.Waiting && refusal == SwimError.None && !HasPeers && !Seeds.HasAsked)
+        {
+            _discoverableUntil = Math.Max(
+                _discoverableUntil,
+                Math.Min(member.Clock.After(AnswerTime), Seeds.AloneAt)
+            );
+        }
+    }
+
     public override void Noticed(Finding finding)
     {
         if (Present == Admission.Admitted)
@@ -125,8 +138,11 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
 
         var now = member.Clock.Now;
         var isDue = now >= _discoverableUntil;
-        var lists = isDue && Seeds.IsListed ? new SeedSurvey(member, now >= _patientUntil).Count() : [];
-        var isWilling = reach.Misconfiguration is null && Array.Exists(lists, list => list.IsMostlyMet);
+        var lists = isDue && Seeds.IsListed ? new SeedSurvey(member, now).Count() : [];
+        var isWilling =
+            reach.Misconfiguration is null
+            && !Seeds.Lookups.IsGrowing
+            && Array.Exists(lists, list => list.IsMostlyMet);
         var founds = isWilling && Array.Exists(lists, list => list.IsMostlyWilling);
         var next = Decide(founds, isDue, lists);
 
@@ -174,13 +190,20 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
         {
             next = Admission.Assumed;
         }
-        else if (_hasFetched || Array.Exists(lists, list => list.MayServe))
+        else if (_hasFetched || Array.Exists(lists, list => list.MayServe) || MayServeAgain(lists))
         {
             next = Admission.Serving;
         }
 
         return next > Present ? next : Present;
     }
+
+    /// <summary>A former member has settings that have worked, so it serves as it would if it had stayed up.</summary>
+    private bool MayServeAgain(SeedCensus[] lists) =>
+        Seeds.Former is not null
+        && !IsPatient
+        && reach.Misconfiguration is null
+        && lists is [{ IsUnopposed: true }, ..];
 
     private void ReadMark(NodeIdentity peer, SwimSnapshot<NodeIdentity> snapshot)
     {
@@ -222,10 +245,9 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
     /// <summary>Returns null for a wait that ends by itself, because only time or a peer's decision is missing.</summary>
     private string? ObstacleOf(Admission admission)
     {
-        var lists = new SeedSurvey(member, isPatienceOver: true).Count();
-        var isPatient = member.Clock.Now < _patientUntil;
+        var lists = new SeedSurvey(member, member.Clock.After(SeedCensus.Patience)).Count();
         var endsByItself =
-            Array.Exists(lists, list => list.IsMostlyMet && (isPatient || list.IsMostlyWilling))
+            Array.Exists(lists, list => list.IsMostlyMet && (IsPatient || list.IsMostlyWilling))
             || lists[0].Seeds.Any(seed => seed.Standing == SeedStanding.Unchecked)
             || Policy is { AloneAfter: not null, LeasesNeedAdmission: false };
 

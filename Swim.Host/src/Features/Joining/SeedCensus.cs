@@ -28,7 +28,11 @@ internal enum SeedStanding
     Firewalled,
 }
 
-internal sealed record ListedSeed(string Name, SeedStanding Standing);
+internal sealed record ListedSeed(string Name, SeedStanding Standing)
+{
+    /// <summary>Whether the members file says that the seed had left.</summary>
+    public bool IsLeaver { get; init; }
+}
 
 /// <summary>R17.12: counts the seeds of one list, to decide whether the group may found a cluster.</summary>
 /// <param name="seeds">The listed seeds, which may include the member itself.</param>
@@ -37,8 +41,8 @@ internal sealed record ListedSeed(string Name, SeedStanding Standing);
 internal sealed class SeedCensus(ListedSeed[] seeds, bool listsSelf, bool isFixed)
 {
     /// <summary>
-    /// How long a missing name and several closed ports must last to count. New records need time to appear, and some networks reject the first
-    /// packets of a new pod.
+    /// How long after its start a member waits before several closed ports count, because some networks reject the first packets of a new pod. A former
+    /// member waits as long for silent seeds before it serves.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -48,20 +52,26 @@ internal sealed class SeedCensus(ListedSeed[] seeds, bool listsSelf, bool isFixe
     public bool IsMostlyMet => AreMost(SeedStanding.Waiting) && !IsOpposed;
 
     /// <summary>Whether that also holds without the peers that wait themselves. A seed that waits for a silent cluster is no ground for founding.</summary>
-    public bool IsMostlyWilling => AreMost(SeedStanding.Willing);
+    public bool IsMostlyWilling => AreMost(SeedStanding.Willing) || HasAllButLeavers;
 
     /// <summary>Whether the group has two seeds, and all others have been checked and do not turn it away.</summary>
-    public bool MayServe =>
-        seeds.Count(seed => seed.Standing <= SeedStanding.Waiting) > 1
-        && !Has(SeedStanding.Unchecked)
-        && !Has(SeedStanding.Refusing)
-        && !Has(SeedStanding.Firewalled);
+    public bool MayServe => seeds.Count(seed => seed.Standing <= SeedStanding.Waiting) > 1 && IsUnopposed;
+
+    /// <summary>Whether all seeds have been checked, and none turns the group away.</summary>
+    public bool IsUnopposed =>
+        !Has(SeedStanding.Unchecked) && !Has(SeedStanding.Refusing) && !Has(SeedStanding.Firewalled);
 
     /// <summary>
     /// A refusal shows that something runs at a seed, so no majority outweighs it. A firewall's rejection shows less, so it only keeps new instances from
     /// outnumbering the old ones in a list that grows.
     /// </summary>
     private bool IsOpposed => Has(SeedStanding.Refusing) || (Has(SeedStanding.Firewalled) && !isFixed);
+
+    /// <summary>A peer that has not seen the leaves never becomes willing. It must not hold up the last member that ran, if no other seed may be running.</summary>
+    private bool HasAllButLeavers =>
+        listsSelf
+        && Array.Exists(seeds, seed => seed is { IsLeaver: true, Standing: SeedStanding.Vacant })
+        && Array.TrueForAll(seeds, seed => seed.Standing <= SeedStanding.Vacant);
 
     private bool Has(SeedStanding standing) => Array.Exists(seeds, seed => seed.Standing == standing);
 

@@ -1,8 +1,8 @@
 namespace Swim.Host;
 
 /// <summary>R17.12: reads the standing of each listed seed from the member's table of seeds and from its peers.</summary>
-/// <param name="isPatienceOver">Whether <see cref="SeedCensus.Patience"/> has passed since the member's start.</param>
-internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
+/// <param name="time">The time up to which the present signs are taken to last. A time in the future shows whether a wait ends by itself.</param>
+internal sealed class SeedSurvey(HostedMember member, long time)
 {
     private static readonly ListedSeed Own = new("this member", SeedStanding.Willing);
 
@@ -17,6 +17,23 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
     private SeedLookups Lookups => Seeds.Lookups;
 
     private bool IsAlone => member.Snapshot.Members.Count == 0;
+
+    private bool IsPatienceOver => time >= SeedCensus.Patience.Ticks;
+
+    /// <summary>At most one group has the first seed, so only that group may take a name server's word that the other seeds do not exist.</summary>
+    private bool HasFirstSeed =>
+        Lookups.FirstSeed is [_, ..] first
+        && first.All(address =>
+            address.HasSameAddress(member.Identity)
+            || Seeds.IsOwnByLoopback(address)
+            || LeadsBack(address)
+            || StandingAt(address) == SeedStanding.Willing
+        );
+
+    /// <summary>Whether a peer of the member's former run may still be running, which no denial of its name disproves.</summary>
+    private bool MissesFormerPeer =>
+        Seeds.Former is not null
+        && Lookups.Remembered.Any(address => StandingAt(address) > SeedStanding.Vacant);
 
     // R25.1: a strict member infers nothing from a closed port or a missing name.
     private bool Infers => !member.Policy.IsStrict;
@@ -49,7 +66,7 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
         var seeds = (isAlias ? others : addresses).DistinctBy(Seeds.Resolve).Select(SeedAt).ToList();
 
         // A firewall around this member makes the ports of all other machines look closed at once.
-        if (IsAlone && !isPatienceOver && others.Count(IsClosedElsewhere) > 1)
+        if (IsAlone && !IsPatienceOver && others.Count(IsClosedElsewhere) > 1)
         {
             var closed = others.Where(IsClosedElsewhere).Select(address => $"{address.EndPoint}").ToHashSet();
             seeds = seeds.ConvertAll(seed =>
@@ -57,7 +74,8 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
             );
         }
 
-        seeds.AddRange(Lookups.UnresolvedNames.Select(SeedNamed));
+        var believesDenials = HasFirstSeed && !MissesFormerPeer;
+        seeds.AddRange(Lookups.UnresolvedNames.Select(name => SeedNamed(name, believesDenials)));
         seeds.AddRange(Lookups.FailedProviders.Select(name => new ListedSeed(name, SeedStanding.Unknown)));
 
         var isListed = listsSelf || isAlias;
@@ -65,7 +83,14 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
             isListed ? [Own, .. seeds]
             : seeds is [] ? [EmptyList]
             : [.. seeds];
-        return new(all, isListed, isFixed: all.Length <= member.Options.Seeds.Count);
+        var isFixed = all.Length <= member.Options.Seeds.Count;
+
+        // The members that have joined an earlier process of a seed need not be seeds themselves.
+        return
+            Seeds.RefusedStranger is { } stranger
+            && !seeds.Exists(seed => seed.Standing <= SeedStanding.Waiting)
+            ? new([.. all, new($"{stranger.EndPoint.Address}", SeedStanding.Refusing)], isListed, isFixed)
+            : new(all, isListed, isFixed);
     }
 
     private bool HasLedToPeer(NodeIdentity address) => !IsAlone && Seeds.EntryOf(address)?.IsShared == true;
@@ -81,15 +106,16 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
         && !System.Net.IPAddress.IsLoopback(address.EndPoint.Address)
         && address.AddressBits != member.Identity.AddressBits;
 
-    private ListedSeed SeedNamed(UnresolvedName name) =>
+    private ListedSeed SeedNamed(UnresolvedName name, bool believesDenials) =>
         new(
             $"{name.Name}",
-            !Lookups.IsVacant(name) ? SeedStanding.Unknown
-                : Infers && isPatienceOver ? SeedStanding.Vacant
+            !(name.IsMissing && believesDenials) ? SeedStanding.Unknown
+                : Infers && Lookups.IsMissingAt(name, time) ? SeedStanding.Vacant
                 : SeedStanding.SeemsVacant
         );
 
-    private ListedSeed SeedAt(NodeIdentity address) => new($"{address.EndPoint}", StandingAt(address));
+    private ListedSeed SeedAt(NodeIdentity address) =>
+        new($"{address.EndPoint}", StandingAt(address)) { IsLeaver = IsLeaver(address) };
 
     private SeedStanding StandingAt(NodeIdentity address) =>
         (Seeds.MemberAt(address), Seeds.EntryOf(address), member.Judge.PortsOf(address)) switch
@@ -101,12 +127,18 @@ internal sealed class SeedSurvey(HostedMember member, bool isPatienceOver)
             (_, { State: SeedState.Self }, _) => SeedStanding.LeadsBack,
             (_, { State: SeedState.Alias or SeedState.Balancer }, _) => SeedStanding.Silent,
             (_, _, SeedPorts.Closed) => Infers ? SeedStanding.Vacant : SeedStanding.SeemsVacant,
-            (_, { HasRefused: true }, _) => SeedStanding.Refusing,
+            _ when Seeds.IsRefusing(address) => SeedStanding.Refusing,
             (_, _, SeedPorts.Rejected) => SeedStanding.Firewalled,
             ({ HasLeft: true }, _, _) => SeedStanding.Vacant,
+            (_, _, SeedPorts.Silent) when Infers && IsKnownToBeGone(address) => SeedStanding.Vacant,
             (_, _, not null) => SeedStanding.Silent,
             _ => member.Networks.Allows(address) ? SeedStanding.Unchecked : SeedStanding.Silent,
         };
+
+    private bool IsKnownToBeGone(NodeIdentity address) =>
+        IsLeaver(address) || member.Judge.Unrenewed.Contains(address);
+
+    private bool IsLeaver(NodeIdentity address) => Seeds.Former?.Leavers.Contains(address.EndPoint) == true;
 
     private bool IsWilling(NodeIdentity peer) =>
         member.Snapshot.SummaryOf(peer) is var summary

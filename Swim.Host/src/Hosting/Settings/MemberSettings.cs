@@ -45,6 +45,11 @@ internal sealed class MemberSettings : IDisposable
             IsPortOptional = hasDevelopmentBind || (keepsBind && AddressText.LacksPort(options.Bind)),
         };
 
+        if (!isDevelopment && options.MembersFile is null && Node.MembersPath is null)
+        {
+            Node = Node with { MembersPath = DefaultMembersFile.PathOf(Node), HasDefaultMembersPath = true };
+        }
+
         var unread = mistakes.ConvertAll(mistake => SettingsBinder.NameOf(mistake.Name));
         var hasInvalidKeys = unread.Contains("Keys") || (options.Keys.Count > 0 && parsed.Keys.Count == 0);
         var hasInvalidSeeds =

@@ -25,7 +25,7 @@ internal static class SettingsBinder
         ["Tags"] = (from, to) => from.AddTo(to.Tags),
         ["Seeds"] = (from, to) => Replace(to, to.Seeds, from.Entries(AddressText.Entries)),
         ["SeedsFile"] = (from, to) => to.SeedsFile = from.Text()?.Trim(),
-        ["MembersFile"] = (from, to) => to.MembersFile = from.Text()?.Trim(),
+        ["MembersFile"] = (from, to) => to.MembersFile = from.Raw()?.Trim(),
         ["Preset"] = (from, to) => to.Preset = from.Choice<SwimPreset>() ?? to.Preset,
         ["MinimumMembers"] = (from, to) => to.MinimumMembers = from.Number<int>() ?? to.MinimumMembers,
         ["InstanceOf"] = (from, to) => to.InstanceOf = from.Text()?.Trim(),

@@ -36,7 +36,7 @@ internal static class SwimOptionsReading
             Name = options.Name,
             Tags = new Dictionary<string, string>(options.Tags, StringComparer.Ordinal),
             Seeds = problems.ParseEach(options.Seeds.SelectMany(AddressText.Entries), Seed),
-            MembersPath = options.MembersFile,
+            MembersPath = options.MembersFile is "" ? null : options.MembersFile,
             Config = Config(options),
             JoinRetryMin = TimeSpan.FromTicks(
                 Math.Clamp(options.JoinRetryMax.Ticks, 1, TimeSpan.TicksPerSecond / 2)

@@ -42,6 +42,9 @@ internal sealed class Judge : Feature
     /// <summary>Gets each verdict on a closure. A later verdict on the same closure replaces the earlier one.</summary>
     public Action<Closure, Fate>? Judged { get; set; }
 
+    /// <summary>R17.12: the addresses at which the witness has long shown no process renewing its row. The witness sets it while the member waits.</summary>
+    public NodeIdentity[] Unrenewed { get; set; } = [];
+
     /// <summary>Whether the member detects crashes by closed ports. That needs streams, because a closed UDP port alone proves too little.</summary>
     public bool DetectsCrashes =>
         _member.Policy.DetectsCrashes
@@ -358,6 +361,7 @@ internal sealed class Judge : Feature
         if (
             Now - signs.SilentSince >= Verdicts.EvidenceTime.Ticks
             && !TryDeclareLost(signs)
+            && _member.Policy.DetectsCrashes
             && _member.Networks.Allows(process)
         )
         {

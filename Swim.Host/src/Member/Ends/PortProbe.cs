@@ -14,6 +14,9 @@ internal sealed class PortProbe(HostedMember member) : Feature
     // How long to wait for a connection to be refused. Windows reports a refusal only after two seconds.
     private static readonly TimeSpan RefusalTimeout = StreamSettings.ConnectTimeoutOn(isWindows: true);
 
+    // A sidecar accepts each connection, and closes it within this time if the far port refuses. A member keeps a silent connection for longer.
+    private static readonly TimeSpan SidecarTime = TimeSpan.FromMilliseconds(500);
+
     // A check without an answer leaves a closed port standing for this long, because the machine may have used up its ICMP errors.
     private static readonly TimeSpan AnswerLifetime = TimeSpan.FromSeconds(6);
 
@@ -41,11 +44,11 @@ internal sealed class PortProbe(HostedMember member) : Feature
         );
     }
 
-    public void CheckTcp(Signs signs, Action<DialEnd> ended)
+    public void CheckTcp(Signs signs, Action<DialEnd> ended, TimeSpan holdTime = default)
     {
         var since = Now;
         var timeout = StreamSettings.ConnectTimeoutOn(OperatingSystem.IsWindows());
-        member.Begin(new CheckTcpPort(signs.Process.EndPoint, timeout), (end, _) =>
+        member.Begin(new CheckTcpPort(signs.Process.EndPoint, timeout, holdTime), (end, _) =>
         {
             member.Paths.NoteDial(signs.Process, end);
             signs.TcpRefusedAt = Math.Max(signs.TcpRefusedAt, end == DialEnd.Refused ? since : Signs.Never);
@@ -63,7 +66,7 @@ internal sealed class PortProbe(HostedMember member) : Feature
         // TCP asks first, because a firewall that limits its ICMP errors may answer only the first packet.
         if (tcp is null)
         {
-            CheckTcp(signs, end => Conclude(end, hasUdpEnded));
+            CheckTcp(signs, end => Conclude(end, hasUdpEnded), SidecarTime);
         }
 
         CheckUdp(signs, since, () => Conclude(tcp, isUdpOver: true));
@@ -162,16 +165,22 @@ internal sealed class PortProbe(HostedMember member) : Feature
         answered.ForEach(one => one.Ended());
     }
 
-    /// <summary>Only a closed port ends a rejection, because the process behind the firewall may have a cluster that this member has yet to join.</summary>
+    /// <summary>
+    /// A rejection outlasts the answers that follow it, because a firewall limits its ICMP errors, and because the process behind a firewall that opens may have a
+    /// cluster that this member has yet to join.
+    /// </summary>
     private void NotePorts(Signs signs, SeedPorts ports)
     {
-        var isOutdated = Now - signs.PortsAt > AnswerLifetime.Ticks;
-
-        if (ports != SeedPorts.Silent || signs.Ports != SeedPorts.Closed || isOutdated)
+        var lifetime = (signs.Ports, ports) switch
         {
-            signs.Ports =
-                signs.Ports == SeedPorts.Rejected && ports != SeedPorts.Closed ? signs.Ports : ports;
-            signs.PortsAt = Now;
+            (SeedPorts.Closed, SeedPorts.Silent) => AnswerLifetime,
+            (SeedPorts.Rejected, SeedPorts.Silent or SeedPorts.Open) => Verdicts.RefusalLifetime,
+            _ => TimeSpan.Zero,
+        };
+
+        if (Now - signs.PortsAt >= lifetime.Ticks)
+        {
+            (signs.Ports, signs.PortsAt) = (ports, Now);
         }
     }
 

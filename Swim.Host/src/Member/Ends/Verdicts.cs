@@ -30,7 +30,7 @@ internal enum SeedPorts
     /// <summary>The check proves nothing, as when the machine does not answer or cannot be reached.</summary>
     Silent,
 
-    /// <summary>No process runs there. The UDP port is closed, and TCP is reset, dropped or turned off.</summary>
+    /// <summary>No process runs there. The UDP port is closed, and TCP is reset, dropped, turned off, or closed by a sidecar.</summary>
     Closed,
 
     /// <summary>A firewall rejects the check, so a process may be running behind the firewall.</summary>
@@ -53,6 +53,9 @@ internal static class Verdicts
 {
     /// <summary>How long the evidence of a loss must last. A firewall, a readiness probe or an outage of a database can forge it for a while.</summary>
     public static readonly TimeSpan EvidenceTime = TimeSpan.FromMinutes(2);
+
+    /// <summary>How long a seed's refusal or a firewall's rejection counts if it is not repeated. After that time it is silence.</summary>
+    public static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(30);
 
     /// <summary>How long after a closure packets are ignored, because they may have been sent before the connection was closed.</summary>
     public static readonly TimeSpan FlightTime = TimeSpan.FromMilliseconds(250);
@@ -86,7 +89,9 @@ internal static class Verdicts
         {
             DialEnd.Connected => SeedPorts.Open,
             _ when tcp == DialEnd.Rejected || signs.UdpRejectedAt >= since => SeedPorts.Rejected,
-            DialEnd.Refused or DialEnd.Ignored when signs.UdpClosedAt >= since => SeedPorts.Closed,
+            DialEnd.Refused or DialEnd.Ignored or DialEnd.Closed when signs.UdpClosedAt >= since =>
+                SeedPorts.Closed,
+            DialEnd.Closed => SeedPorts.Open,
             _ => SeedPorts.Silent,
         };
 

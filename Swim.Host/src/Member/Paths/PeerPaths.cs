@@ -119,7 +119,7 @@ internal sealed class PeerPaths : Feature
         {
             _table.FindOrAdd(other).OnDialAnswer(isRejection: true);
         }
-        else if (end is DialEnd.Refused or DialEnd.Connected)
+        else if (end is DialEnd.Refused or DialEnd.Connected or DialEnd.Closed)
         {
             _table.Find(other)?.OnDialAnswer(isRejection: false);
         }

@@ -47,8 +47,8 @@ internal sealed class SeedEntry(NodeIdentity address)
             _ => SeedState.Direct,
         };
 
-    /// <summary>Whether a process at the address has refused this member, and the address has not been found closed since.</summary>
-    public bool HasRefused { get; set; }
+    /// <summary>When a process at the address has last refused this member; null if none has, or the address has been found closed since.</summary>
+    public long? RefusedAt { get; set; }
 
     /// <summary>Whether this member and another have met through the address, whichever of them has asked.</summary>
     public bool IsShared { get; set; }

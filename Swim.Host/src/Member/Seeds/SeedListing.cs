@@ -13,7 +13,7 @@ internal sealed class SeedListing(HostedMember member)
 
     /// <summary>Records a round of lookups that has ended.</summary>
     /// <param name="listed">The addresses that the seeds stand for.</param>
-    /// <param name="isFresh">Whether each source has answered. A name server or a provider that fails proves nothing, and restarts the count.</param>
+    /// <param name="isFresh">Whether each source has given a complete answer. A denial or a failure proves nothing, and restarts the count.</param>
     public void Note(HashSet<NodeIdentity> listed, bool isFresh)
     {
         _lookedUpAt = member.Clock.Now;

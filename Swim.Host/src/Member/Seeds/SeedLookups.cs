@@ -43,12 +43,15 @@ internal sealed record UnresolvedName(SeedAddress Name, bool IsMissing, string R
 /// <param name="given">The seeds that no provider is asked for.</param>
 internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 {
+    // A node of Docker Swarm lists under such a name only the tasks that it can reach.
+    private const string LocalViewPrefix = "tasks.";
+
     private readonly Dictionary<ISeedProvider, ProvidedSeeds> _provided = new(
         ReferenceEqualityComparer.Instance
     );
     private readonly HashSet<ISeedProvider> _reading = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<ISeedProvider> _failed = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<SeedAddress, ResolvedSeed> _names = [];
+    private readonly Dictionary<SeedAddress, NameHistory> _names = [];
     private readonly HashSet<Errand> _pending = [];
 
     // The providers whose last answer was a failure.
@@ -80,10 +83,32 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
                 .Where(seed => !seed.HasSameAddress(member.Instance.Identity)),
         ];
 
+    /// <summary>The addresses of the members file that the options do not name.</summary>
+    public IEnumerable<NodeIdentity> Remembered => All.Except(Configured).SelectMany(InstancesOf);
+
     public IEnumerable<UnresolvedName> UnresolvedNames =>
-        All.SelectMany(seed => _names.GetValueOrDefault(seed)?.Unresolved ?? []).DistinctBy(one => one.Name);
+        All.SelectMany(seed => _names.GetValueOrDefault(seed)?.Latest.Unresolved ?? [])
+            .DistinctBy(one => one.Name);
 
     public string[] Unresolved => [.. UnresolvedNames.Select(one => $"{one.Name}")];
+
+    /// <summary>R17.12: whether the latest answer for a name has added an address, so that the next answer may add more.</summary>
+    public bool IsGrowing => _names.Values.Any(name => name.IsGrowing);
+
+    /// <summary>
+    /// R17.12: the instances of the name that sorts first; none if that name has not resolved. Every member gets the same name from the same list, whatever its
+    /// name server says. The name <c>localhost</c> is left out, because it stands for each member itself.
+    /// </summary>
+    public NodeIdentity[] FirstSeed =>
+        Configured
+            .Where(seed =>
+                seed.Literal is null && !seed.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            )
+            .MinBy(seed => $"{seed}", StringComparer.OrdinalIgnoreCase)
+            is { } first
+        && _names.GetValueOrDefault(first)?.Latest.Unresolved is []
+            ? [.. InstancesOf(first)]
+            : [];
 
     /// <summary>Whether the seeds can change, because they include a name or a provider.</summary>
     public bool CanChange =>
@@ -114,16 +139,18 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         && All.All(seed => EndPointsOf(seed).Count > 0)
         && !UnresolvedNames.Any();
 
+    private bool IsAdmitted => member.Life.Now.Admission == Admission.Admitted;
+
+    /// <summary>An admitted member drops the seeds of its members file, because it must notice when its configured seeds are gone (R12.3).</summary>
     private IEnumerable<SeedAddress> All =>
-        given
-            .Where(seed => !IsRemovedSinceRemembered(seed))
-            .Union(_provided.Values.SelectMany(last => last.Seeds!));
+        IsAdmitted && HasConfiguredOthers
+            ? Configured
+            : given
+                .Where(seed => !IsRemovedSinceRemembered(seed))
+                .Union(_provided.Values.SelectMany(last => last.Seeds!));
 
     private IEnumerable<SeedAddress> Configured =>
         given.Where(member.Options.Seeds.Contains).Union(_provided.Values.SelectMany(last => last.Seeds!));
-
-    private bool IsOwnNameResolved =>
-        _names.Values.Any(found => found.EndPoints.Contains(member.Instance.Identity.EndPoint));
 
     /// <summary>Whether the member's socket can send to the family of an address.</summary>
     public bool CanSendTo(IPEndPoint seed) =>
@@ -132,26 +159,17 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 
     /// <summary>Returns one address for each other instance. A name with addresses of both families counts only with those of this member's family.</summary>
     /// <param name="withRemembered">Whether to include the addresses of the members file.</param>
-    public NodeIdentity[] Instances(bool withRemembered)
-    {
-        var self = member.Instance.Identity;
-        return
+    public NodeIdentity[] Instances(bool withRemembered) =>
         [
             .. (withRemembered ? All : Configured)
-                .Select(seed => EndPointsOf(seed).Select(NodeIdentity.Unknown).ToList())
-                .SelectMany(found =>
-                    found.FindAll(one => one.IsIPv4 == self.IsIPv4) is [_, ..] own ? own : found
-                )
+                .SelectMany(InstancesOf)
                 .Distinct()
-                .Where(seed => !seed.HasSameAddress(self)),
+                .Where(seed => !seed.HasSameAddress(member.Identity)),
         ];
-    }
 
-    /// <summary>
-    /// Whether a name server has shown that no instance has this name. The member's own name must be among the seeds and resolve, which rules out a wrong
-    /// domain or name server.
-    /// </summary>
-    public bool IsVacant(UnresolvedName name) => name.IsMissing && IsOwnNameResolved;
+    /// <summary>R17.12: whether a name server will have denied a name for long enough at that time. A target of an SRV record never counts as missing.</summary>
+    public bool IsMissingAt(UnresolvedName name, long time) =>
+        name.IsMissing && _names.GetValueOrDefault(name.Name)?.IsMissingAt(time) == true;
 
     /// <summary>What a provider is reading now may be out of date.</summary>
     public void ProviderChanged() => _changes++;
@@ -163,14 +181,30 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         member.Options.SeedProviders.ToList().ForEach(Read);
     }
 
+    private static bool IsLocalView(SeedAddress name) =>
+        name.Host.StartsWith(LocalViewPrefix, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>R23.2: a seed from the members file is dropped with its member. One that the options name is still asked.</summary>
     private bool IsRemovedSinceRemembered(SeedAddress seed) =>
         seed.Literal is { } address
         && !member.Options.Seeds.Contains(seed)
         && MemberRemovals.IsRemovedAt(member.Snapshot, NodeIdentity.Unknown(address));
 
-    private IReadOnlyList<IPEndPoint> EndPointsOf(SeedAddress seed) =>
-        seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed)?.EndPoints ?? [];
+    /// <summary>R17.12: until the member is admitted, a name stands for all addresses that it has listed lately.</summary>
+    private IReadOnlyCollection<IPEndPoint> EndPointsOf(SeedAddress seed) =>
+        !IsAdmitted && _names.GetValueOrDefault(seed) is { } name ? name.Recent : LatestOf(seed);
+
+    private IReadOnlyList<IPEndPoint> LatestOf(SeedAddress seed) =>
+        seed.Literal is { } literal ? [literal] : _names.GetValueOrDefault(seed)?.Latest.EndPoints ?? [];
+
+    private List<NodeIdentity> InstancesOf(SeedAddress seed)
+    {
+        var found = EndPointsOf(seed).Select(NodeIdentity.Unknown).ToList();
+        return found.FindAll(one => one.IsIPv4 == member.Identity.IsIPv4) is [_, ..] own ? own : found;
+    }
+
+    private NameHistory HistoryOf(SeedAddress name) =>
+        _names.GetValueOrDefault(name) ?? (_names[name] = new());
 
     private void Read(ISeedProvider provider)
     {
@@ -224,12 +258,7 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 
         if (_pending.Contains(errand))
         {
-            // No answer since the last round is as bad as a refusal.
-            var last = _names.GetValueOrDefault(seed) ?? ResolvedSeed.Failed(seed, new TimeoutException());
-            _names[seed] = last with
-            {
-                Unresolved = [.. last.Unresolved.Select(one => one with { IsMissing = false })],
-            };
+            HistoryOf(seed).NoteOverdue(seed);
         }
         else if (seed.Literal is null)
         {
@@ -240,16 +269,12 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         void Ended(ResolvedSeed? found, Exception? fault)
         {
             _pending.Remove(errand);
-            var before = EndPointsOf(seed);
+            var before = EndPointsOf(seed).ToList();
             found ??= ResolvedSeed.Failed(seed, fault!);
 
             // If a name has addresses of both families, those that the member cannot ask are only further names of the same instances.
-            _names[seed] = found.EndPoints.Any(CanSendTo)
-                ? found with
-                {
-                    EndPoints = [.. found.EndPoints.Where(CanSendTo)],
-                }
-                : found;
+            var usable = found.EndPoints.Where(CanSendTo).ToList();
+            HistoryOf(seed).Note(usable is [] ? found : found with { EndPoints = usable }, member.Clock.Now);
 
             foreach (var (name, _, reason) in found.Unresolved)
             {
@@ -266,8 +291,9 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 
         if (!IsWaiting)
         {
-            var listed = Configured.SelectMany(EndPointsOf).Select(NodeIdentity.Unknown).ToHashSet();
-            var isFresh = _outdated.Count == 0 && UnresolvedNames.All(IsVacant);
+            // R22.17: only a complete answer that lacks an instance says anything about a running cluster.
+            var listed = Configured.SelectMany(LatestOf).Select(NodeIdentity.Unknown).ToHashSet();
+            var isFresh = _outdated.Count == 0 && !UnresolvedNames.Any() && !_names.Keys.Any(IsLocalView);
             Listing.Note(listed, isFresh);
         }
 

@@ -17,6 +17,10 @@ internal sealed record SeedRound(
     public bool HasSeeds => Seeds.Length + Unresolved.Length + FailedProviders.Length > 0;
 }
 
+/// <summary>R17.12: an earlier run of this member, in which it was admitted.</summary>
+/// <param name="Leavers">The addresses of the seeds that had left or were removed before it stopped, and that it has not seen since.</param>
+internal sealed record FormerRun(IReadOnlyList<IPEndPoint> Leavers);
+
 /// <summary>
 /// Owns all that a member knows about its seeds: which addresses they stand for, and <see cref="SeedState">what each address is</see>. Joining writes the
 /// table with the methods named <c>Note…</c>. Admission, leases, caches, warnings and hints only read it, and none of them needs to know about aliases.
@@ -26,6 +30,9 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
 {
     /// <summary>How many rounds seeds get to appear or answer. With the default waits, that is about eight seconds.</summary>
     public const int PatientRounds = 5;
+
+    // A member that has lost its seeds asks them at least once in JoinRetryMax, and two of its requests may be lost.
+    private const int RoundsOfRequest = 3;
 
     // Limits the entries. At the limit all are forgotten, and each is learned again with its next request.
     private const int MaxEntries = 4096;
@@ -38,6 +45,7 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     );
     private bool _hasDecided;
     private int _rounds;
+    private (NodeIdentity Source, long Until) _refusedStranger;
 
     public SeedLookups Lookups { get; } = new(member, given);
 
@@ -46,6 +54,13 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
 
     /// <summary>When <see cref="SwimNodeOptions.AloneAfter"/> ends, by the member's clock.</summary>
     public long AloneAt { get; } = member.Clock.After(member.Policy.AloneAfter);
+
+    /// <summary>R17.12: what the members file says of this member's last run; null unless it was admitted then, with the same address, cluster and key.</summary>
+    public FormerRun? Former { get; set; }
+
+    /// <summary>R17.12: a process that is no seed, keeps asking this member, and has another key or cluster name; null if there is none.</summary>
+    public NodeIdentity? RefusedStranger =>
+        member.Clock.Now < _refusedStranger.Until ? _refusedStranger.Source : null;
 
     /// <summary>Whether any address has been asked, be it a seed or an address that an operator has named.</summary>
     public bool HasAsked => _entries.Count > 0;
@@ -133,8 +148,23 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
         EntryOf(to)?.NoteRequest(channel);
     }
 
-    /// <summary>Notes that the process at an address has another key or cluster name, which matters only for a seed.</summary>
-    public void NoteRefusal(NodeIdentity source) => EntryOf(source)?.HasRefused = true;
+    /// <summary>Notes that the process at an address has another key or cluster name.</summary>
+    public void NoteRefusal(NodeIdentity source)
+    {
+        if (EntryOf(source) is { } seed)
+        {
+            seed.RefusedAt = member.Clock.Now;
+        }
+        else
+        {
+            _refusedStranger = (source, member.Clock.After(RoundsOfRequest * member.Options.JoinRetryMax));
+        }
+    }
+
+    /// <summary>R17.12: whether a seed refuses this member. A refusal that is no longer repeated becomes silence.</summary>
+    public bool IsRefusing(NodeIdentity seed) =>
+        member.Clock.Now - EntryOf(seed)?.RefusedAt
+        < Math.Max(Verdicts.RefusalLifetime.Ticks, RoundsOfRequest * member.Options.JoinRetryMax.Ticks);
 
     /// <summary>Notes that a request for an address has reached a member that advertises another address, or this member itself.</summary>
     public void NoteAnswer(NodeIdentity seed, NodeIdentity reached)
@@ -187,10 +217,13 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
         }
     }
 
-    /// <summary>Notes that the judge has checked a seed's ports. Only a closed port ends a refusal, because the process there may have a cluster.</summary>
+    /// <summary>Notes that the judge has checked a seed's ports. A closed port ends a refusal at once.</summary>
     public void NoteChecked(NodeIdentity address)
     {
-        EntryOf(address)?.HasRefused &= member.Judge.PortsOf(address) != SeedPorts.Closed;
+        if (member.Judge.PortsOf(address) == SeedPorts.Closed)
+        {
+            EntryOf(address)?.RefusedAt = null;
+        }
 
         if (
             !WereAllClosed

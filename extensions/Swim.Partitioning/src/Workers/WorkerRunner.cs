@@ -202,7 +202,11 @@ internal sealed class WorkerRunner : LeasedExtension
         var snapshot = View.Snapshot!;
         var offer = snapshot.GetMetadata(snapshot.Identity).Offer;
         var isAnnounced = offer.Subscriptions.ContainsKey(LeaseKeeper.TopicName);
-        return _refusal ?? View.Permit.Misconfiguration ?? (isAnnounced ? null : View.OfferRefusal);
+        var waiting = View.Permit.MayServe ? null : View.Permit.Obstacle;
+        return _refusal
+            ?? View.Permit.Misconfiguration
+            ?? waiting
+            ?? (isAnnounced ? null : View.OfferRefusal);
     }
 
     private void Compete(bool competes)

@@ -54,7 +54,7 @@ public sealed class LoneReadinessTests
         Assert.False(added.Process.IsReady);
 
         _cluster.Names["pods"] = [added.EndPoint];
-        _cluster.Within(10, () => added.Process.IsReady);
+        _cluster.Within(10 + NameHistory.Memory.TotalSeconds, () => added.Process.IsReady);
     }
 
     [Fact]

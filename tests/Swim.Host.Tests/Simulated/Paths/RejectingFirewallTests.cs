@@ -7,7 +7,7 @@ public sealed class RejectingFirewallTests : PathTest
 
     [Theory]
     [InlineData("running", "Open")]
-    [InlineData("sidecar", "Open")]
+    [InlineData("sidecar", "Closed")]
     [InlineData("vacant", "Closed")]
     [InlineData("vacant, TCP dropped", "Closed")]
     [InlineData("vacant, streams off", "Closed")]

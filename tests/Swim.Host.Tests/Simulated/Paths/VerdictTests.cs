@@ -12,7 +12,7 @@ public sealed class VerdictTests : PathTest
     [Theory]
     [InlineData("crashes", "crashed ended closed gone vacant lost")]
     [InlineData("crashes, and its connections are reset", "crashed ended closed gone vacant lost")]
-    [InlineData("crashes behind a sidecar", "ended closed gone")]
+    [InlineData("crashes behind a sidecar", "ended closed gone vacant lost")]
     [InlineData("crashes, and hides closed ports", "")]
     [InlineData("loses its machine", "")]
     [InlineData("is paused", "")]

@@ -132,7 +132,7 @@ public sealed class StrictLeaseTests : LeasedCluster
         Assert.Empty(Job.History);
 
         Cluster.Names["pods"] = [all[0].EndPoint, all[1].EndPoint];
-        UntilRun(1, 10);
+        UntilRun(1, 10 + NameHistory.Memory.TotalSeconds);
     }
 
     [Fact]

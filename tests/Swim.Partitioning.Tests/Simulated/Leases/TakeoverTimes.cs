@@ -22,7 +22,9 @@ internal static class TakeoverTimes
                 null => run.Scenario.IsOrdinaryDay ? AfterQuickChanges(run) : 0,
                 { Kind: var kind } when kind == ProcessFaults.Deployment || kind == ProcessFaults.ScaleIn =>
                     AfterQuickChanges(run),
-                { Harm: Harm.Crash } crash when !run.Scenario.IsStrict => crash.From + CrashSeconds,
+                { Harm: Harm.Crash } crash
+                    when run.Scenario is { IsStrict: false, DetectsCrashesFast: true } => crash.From
+                    + CrashSeconds,
                 { } fault when LeavesQuorum(run, fault, last) => fault.From + SilenceSeconds,
                 { } loss when loss.Harm.HasFlag(Harm.Crash) => SilenceSeconds
                     + (

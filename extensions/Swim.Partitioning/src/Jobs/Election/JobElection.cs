@@ -129,9 +129,9 @@ internal sealed class JobElection(
         var oldest = Oldest.Choose(candidates, view, _election!, isRunning: phase == JobPhase.Running);
         var lease = Lease?.Status;
 
-        // A job with a lease waits for admission in that lease, because its MaxPartitionTime may end the wait.
+        // R17.12: a member that serves waits for admission in its lease, whose MaxPartitionTime may end that wait.
         var admission =
-            view.Member.IsSeeking || (lease is null && !view.Member.Permit.MayServe)
+            view.Member.IsSeeking || !view.Member.Permit.MayServe
                 ? LeaseReasons.NotAdmitted(view.Member)
                 : null;
         var isMember = snapshot.ConnectionState != ConnectionState.Defunct;
