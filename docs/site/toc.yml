@@ -92,6 +92,8 @@ items:
         href: docs/production-checks.md
       - name: Networking and hosting
         href: docs/addresses.md
+      - name: Admission and lost instances
+        href: docs/admission.md
       - name: Kubernetes and systemd
         href: deploy/README.md
       - name: Quorum witness and database seeds
