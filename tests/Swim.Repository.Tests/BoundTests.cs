@@ -39,6 +39,9 @@ public sealed class BoundTests
         "NodeLoop.cs: result.Task",
         "StateWrites.cs: Task.WhenAny(written.Task,loop.Completion)",
         "StateWrites.cs: written.Task",
+        // The gate ends each call within two minutes, or with the member.
+        "GatedCalls.cs: ended.Task",
+        "MemberContext.cs: decided.Task",
         // It has a thread of its own and the driver's timeout, and the witness waits for it only a second at a time.
         "WitnessConnector.cs: source.OpenConnectionAsync().AsTask().GetAwaiter().GetResult()",
         // What is waited for has a token or a timeout of its own.

@@ -61,6 +61,19 @@ internal interface IMemberContext
     /// <summary>The member's public API, which also leads to its pages; null until the member has started, and in the virtual cluster.</summary>
     ISwimCluster? Cluster { get; }
 
+    /// <summary>R17.13: whether the member has started, and a call of the application must go through <see cref="WhenServing"/>.</summary>
+    bool HoldsCalls { get; }
+
+    /// <summary>R17.13: holds a call of the application until the member may serve. The member must have started.</summary>
+    /// <param name="decided">
+    /// Gets null if the call may go ahead, in the order of the calls, and otherwise its error. It may run on the member's loop, so it must only post.
+    /// </param>
+    /// <param name="cancellationToken">Ends the wait with an <see cref="OperationCanceledException"/>.</param>
+    void WhenServing(Action<Exception?> decided, CancellationToken cancellationToken);
+
+    /// <summary>Waits like <see cref="WhenServing"/> if the member <see cref="HoldsCalls"/>, for a call whose order does not matter.</summary>
+    Task WaitUntilServingAsync(CancellationToken cancellationToken);
+
     PeerState StateOf(NodeIdentity process);
 
     /// <summary>Has the member look for a verdict on a silent process, which the <see cref="View"/> shows later. The caller repeats the call while it waits.</summary>

@@ -185,6 +185,11 @@ internal sealed partial class SwimService(
             }
 
             AddPages(Running);
+
+            // The application's callbacks, and a start that awaits a call, come before the member's own stop.
+            services
+                .GetService<IHostApplicationLifetime>()
+                ?.ApplicationStopping.Register(Running.Stop.RefuseWaitingCalls);
         }
         catch (Exception exception)
         {

@@ -54,10 +54,9 @@ internal sealed class AssembledMember
         Handovers = new(Member, world.StopClock, Lifetimes);
         var copies = new AgelessCopies(Member, Handovers.Sender.SendIfDatagram);
         Handovers.Gossiped += copies.NoteGossip;
-        MessengerFeed = new MessengerFeed(Member, world.PostToMessenger);
+        (MessengerFeed, ExtensionFeed) = (new(Member, world.PostToMessenger), new(world.PostToMessenger));
         Member.Judge.Judged = (closure, fate) =>
             world.PostToMessenger(messenger => messenger.Closures.Examined(closure, fate));
-        ExtensionFeed = new ExtensionFeed(world.PostToMessenger);
         var checkup = new Checkup(Member, Diagnosis.Hints, world.Checks.ReadAdvice);
         Member.Start([
             Contact,
@@ -91,6 +90,7 @@ internal sealed class AssembledMember
                 ? new RememberedMembers(Member, path, world.Remembered) { DueAt = 0 }
                 : null,
             options.RecordingPath is null ? null : new NodeRecorder(Member, wire, world.OpenRecording),
+            Calls = new(Member, () => Permit),
             MessengerFeed,
             new PathFeed(Member, world.PostToMessenger),
             ExtensionFeed,
@@ -116,6 +116,7 @@ internal sealed class AssembledMember
 
     public MessengerFeed MessengerFeed { get; }
     public Admitter Admitter { get; }
+    public CallGate Calls { get; }
     public ExtensionFeed ExtensionFeed { get; }
     public Handovers Handovers { get; }
     public JoinRequests JoinRequests { get; }

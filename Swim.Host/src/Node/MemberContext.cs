@@ -120,6 +120,8 @@ internal sealed class MemberContext : IMemberContext
 
     public SwimSnapshot<NodeIdentity>? Snapshot => _member?.Snapshot;
 
+    public bool HoldsCalls => _member?.Parts.Calls.IsOpen == false;
+
     private StopTimes StopTimes => new(Options?.LeaveTimeout ?? SwimNodeOptions.DefaultLeaveTimeout);
 
     /// <summary>Attaches the member, before the member's first step. Returns the object that stops the member.</summary>
@@ -179,6 +181,7 @@ internal sealed class MemberContext : IMemberContext
 
         // The exception is read, so that it does not count as unobserved when no caller awaits the task.
         _ = _started.Task.Exception;
+        _attached?.Parts.Calls.Stop();
         _extensions.All.ForEach(driver => driver.Stop());
     }
 
@@ -239,6 +242,24 @@ internal sealed class MemberContext : IMemberContext
             // The start of the host may wait for this work, which therefore must not wait for the member.
             HostStart.IncludeCaller();
             return work();
+        }
+    }
+
+    public void WhenServing(Action<Exception?> decided, CancellationToken cancellationToken) =>
+        _member!.WhenServing(decided, cancellationToken);
+
+    public async Task WaitUntilServingAsync(CancellationToken cancellationToken)
+    {
+        if (HoldsCalls)
+        {
+            var decided = new TaskCompletionSource<Exception?>();
+            WhenServing(failure => _scheduler.Post(() => decided.SetResult(failure)), cancellationToken);
+            TestHost?.NoteWait(decided.Task, "a wait for admission", isBrief: false);
+
+            if (await decided.Task.ConfigureAwait(false) is { } failure)
+            {
+                throw failure;
+            }
         }
     }
 

@@ -33,9 +33,13 @@ internal sealed class MemberStop(
 
     private StopTimes Times => new(member.Options.LeaveTimeout);
 
+    /// <summary>R17.13: fails the application's calls that wait for admission, now or later, so that they hold up no stop. Any thread may call it.</summary>
+    public void RefuseWaitingCalls() => member.Post(member.Parts.Calls.BeginStop);
+
     /// <param name="limit">Is cancelled when the host's time is up.</param>
     public async Task BeginAsync(IStoppingHost host, CancellationToken limit)
     {
+        RefuseWaitingCalls();
         var finishing = context.FinishAsync(Ending.Stop, limit);
 
         if (Member.IsDefunct)
@@ -57,6 +61,8 @@ internal sealed class MemberStop(
     /// <param name="shutdown">Is cancelled shortly before the host's time is up, and then ends a handover or a handler that still advances.</param>
     public async Task EndAsync(IStoppingHost host, CancellationToken shutdown)
     {
+        RefuseWaitingCalls();
+
         using (var limit = new CancellationTokenSource(Leaving.UsualTime, scheduler.Clock))
         {
             await context.FinishAsync(Ending.Stop, limit.Token).ConfigureAwait(false);

@@ -77,7 +77,7 @@ internal sealed class NodeKeys(NodeLoop loop, AssembledMember parts) : ISwimKeys
     {
         var saved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await StateWrites
-            .RunAsync(loop, parts, () => _keys.Propose(ring(), () => Pool.Complete(saved)), stop)
+            .RunAsync(loop, parts, gate: null, () => _keys.Propose(ring(), () => Pool.Complete(saved)), stop)
             .ConfigureAwait(false);
         await saved.Task.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return keyId;

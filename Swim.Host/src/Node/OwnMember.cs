@@ -53,6 +53,13 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
     public Task SetStateAsync(string key, ReadOnlyMemory<byte> value) =>
         WriteAsync(() => Member.Writes.UpdateState(key, value));
 
+    /// <inheritdoc cref="IMemberContext.WhenServing"/>
+    public void WhenServing(Action<Exception?> decided, CancellationToken cancellationToken)
+    {
+        var call = parts.Calls.Hold(decided, cancellationToken);
+        post(() => parts.Calls.BeginWait(call));
+    }
+
     public virtual void SendSegment(NodeIdentity to, ChannelSegment segment) =>
         post(() => Member.SendSegment(to, segment));
 

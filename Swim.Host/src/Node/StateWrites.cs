@@ -3,16 +3,18 @@ namespace Swim.Host;
 /// <summary>Brings writes of states to the loop, where they wait while the member <see cref="Life.HoldsWrites"/>.</summary>
 internal static class StateWrites
 {
-    /// <summary>A write that the loop has taken is not cancelled any more. Its token then ends the wait for the sync.</summary>
+    /// <summary>A write that has passed the gate is not cancelled any more. Its token then ends the wait for the sync.</summary>
+    /// <param name="gate">The gate that a write of the application passes first; null for a write of Swim.</param>
     public static async Task RunAsync(
         NodeLoop loop,
         AssembledMember parts,
+        CallGate? gate,
         Action write,
         CancellationToken cancellationToken
     )
     {
         var written = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await loop.InvokeAsync(() => parts.Member.Life.WhenWritable(Write), cancellationToken)
+        await loop.RunAsync(gate, () => parts.Member.Life.WhenWritable(Write), cancellationToken)
             .ConfigureAwait(false);
 
         if (!written.Task.IsCompleted)

@@ -67,8 +67,17 @@ public static class SwimClusterExtensions
             .WatchAsync(cancellationToken)
             .FirstAsync(cancellationToken)
             .ConfigureAwait(false);
+        var snapshot = before.Snapshot;
+
+        // A member that waits does not know yet whom its query will ask.
+        if (RunningNodes.Find(snapshot.Identity)?.Context is { HoldsCalls: true } member)
+        {
+            await member.WaitUntilServingAsync(cancellationToken).ConfigureAwait(false);
+            snapshot = cluster.Snapshot;
+        }
+
         var answers = await query.ToListAsync(cancellationToken).ConfigureAwait(false);
-        var asked = (filter ?? MemberFilter.All).AskedIn(before.Snapshot);
+        var asked = (filter ?? MemberFilter.All).AskedIn(snapshot);
         return new(answers, [.. asked.Except(answers.Select(answer => answer.Member))]);
     }
 

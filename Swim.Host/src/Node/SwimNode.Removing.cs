@@ -18,12 +18,13 @@ public sealed partial class SwimNode
     /// <param name="value">The value, of at most 65,536 bytes, which must not change before the operation ends.</param>
     /// <param name="lifetime">The time until the value expires: more than zero and at most 30 days.</param>
     /// <param name="cancellationToken">
-    /// Cancels the write only until the member has accepted it. If the write already waits for the cluster's
-    /// state, a cancellation stores it at once, together with the waiting writes of all other callers.
+    /// Cancels a write that waits for the member's admission. If the write waits only for the cluster's state,
+    /// a cancellation stores it at once, together with the waiting writes of all other callers.
     /// </param>
     /// <exception cref="ArgumentException">An argument is out of bounds; the message names it.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster,
+    /// or has waited for its admission for two minutes or until its stop.
     /// <see cref="SwimError.NoRoom"/>: the shared state is full.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
@@ -57,12 +58,13 @@ public sealed partial class SwimNode
     /// </remarks>
     /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
     /// <param name="cancellationToken">
-    /// Cancels the write only until the member has accepted it. If the write already waits for the cluster's
-    /// state, a cancellation stores it at once, together with the waiting writes of all other callers.
+    /// Cancels a write that waits for the member's admission. If the write waits only for the cluster's state,
+    /// a cancellation stores it at once, together with the waiting writes of all other callers.
     /// </param>
     /// <exception cref="ArgumentException">The key is out of bounds.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster,
+    /// or has waited for its admission for two minutes or until its stop.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
     public async Task RemoveStateAsync(string key, CancellationToken cancellationToken = default)

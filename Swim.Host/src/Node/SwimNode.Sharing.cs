@@ -56,10 +56,11 @@ public sealed partial class SwimNode
     /// <param name="payload">
     /// The content, of at most 65,536 bytes, which must not change before the operation ends.
     /// </param>
-    /// <param name="cancellationToken">Cancels the operation if it has not started yet.</param>
+    /// <param name="cancellationToken">Cancels the event until it is published.</param>
     /// <exception cref="ArgumentException">The name or the payload is out of bounds.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>,
+    /// or has waited for its admission for two minutes or until its stop.
     /// <see cref="SwimError.NoRoom"/>: it stores too many events.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
@@ -71,9 +72,12 @@ public sealed partial class SwimNode
     {
         RequireOwnName(name, nameof(name));
         RequireContent(payload, nameof(payload));
-        await _loop
-            .InvokeAsync(() => Member.Writes.Publish(name, payload), cancellationToken)
-            .ConfigureAwait(false);
+        var publishing = _loop.RunAsync(
+            _parts.Calls,
+            () => Member.Writes.Publish(name, payload),
+            cancellationToken
+        );
+        await NoteWait(publishing, "an event").ConfigureAwait(false);
     }
 
     /// <summary>
@@ -114,19 +118,20 @@ public sealed partial class SwimNode
     /// </summary>
     /// <remarks>
     /// If members set the same key concurrently, all members end up with the same one of the values. A node
-    /// that has just started first waits for the cluster's state, for a few probe periods at most.
+    /// that has just started first waits for its admission, and for the cluster's state.
     /// </remarks>
     /// <param name="key">The key, of 1 to 80 characters, not beginning with <c>swim:</c>.</param>
     /// <param name="value">
     /// The value, of at most 65,536 bytes, which must not change before the operation ends.
     /// </param>
     /// <param name="cancellationToken">
-    /// Cancels the write only until the member has accepted it. If the write already waits for the cluster's
-    /// state, a cancellation stores it at once, together with the waiting writes of all other callers.
+    /// Cancels a write that waits for the member's admission. If the write waits only for the cluster's state,
+    /// a cancellation stores it at once, together with the waiting writes of all other callers.
     /// </param>
     /// <exception cref="ArgumentException">The key or the value is out of bounds.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>,
+    /// or has waited for its admission for two minutes or until its stop.
     /// <see cref="SwimError.NoRoom"/>: the shared state is full.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
@@ -208,7 +213,8 @@ public sealed partial class SwimNode
     /// <param name="cancellationToken">Cancels the query.</param>
     /// <exception cref="ArgumentException">An argument is out of bounds; the message names it.</exception>
     /// <exception cref="SwimException">
-    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>.
+    /// <see cref="SwimError.NotConnected"/>: the local member has left the cluster by <see cref="LeaveAsync"/>,
+    /// or has waited for its admission for two minutes or until its stop.
     /// <see cref="SwimError.NoRoom"/>: it stores too many events.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The node was disposed.</exception>
@@ -225,27 +231,32 @@ public sealed partial class SwimNode
         RequireDuration(limit, nameof(timeout));
         var query = new QueryFormat(name, limit, filter ?? MemberFilter.All, payload);
 
+        // Swim's own queries explain why a member waits, so they must not wait with it.
+        var gate = StateWatch.IsReserved(name) ? null : _parts.Calls;
+
         // What is too long is refused by this call, and not by the first read.
-        return AskAsync(query.Encode(), cancellationToken);
+        return AskAsync(query.Encode(), gate, cancellationToken);
     }
 
     private Task WriteStateAsync(Action write, CancellationToken cancellationToken) =>
         NoteWait(
-            StateWrites.RunAsync(_loop, _parts, write, cancellationToken),
+            StateWrites.RunAsync(_loop, _parts, _parts.Calls, write, cancellationToken),
             "a write to the shared state"
         );
 
     private async IAsyncEnumerable<QueryAnswer> AskAsync(
         ReadOnlyMemory<byte> query,
+        CallGate? gate,
         [EnumeratorCancellation] CancellationToken stop
     )
     {
         var answers = Channel.CreateUnbounded<QueryAnswer?>();
         void Deliver(QueryAnswer? answer) => answers.Writer.TryWrite(answer);
 
-        var number = await _loop
-            .InvokeAsync(() => _parts.Asking.Ask(query, answer => Pool.Guard(Deliver, answer)), stop)
-            .ConfigureAwait(false);
+        ulong number = 0;
+        void Ask() => number = _parts.Asking.Ask(query, answer => Pool.Guard(Deliver, answer));
+
+        await NoteWait(_loop.RunAsync(gate, Ask, stop), "a query").ConfigureAwait(false);
         using var ending = _loop.Stopping.Register(() => answers.Writer.TryWrite(null));
         var ended = new TaskCompletionSource();
         _ = NoteWait(ended.Task, "a query");

@@ -66,6 +66,7 @@ internal static class Control
     {
         var name = context.Request.Query["name"].ToString();
         var payload = await ReadBodyAsync(context).ConfigureAwait(false);
+        RefuseIfStuck(cluster);
         await cluster.PublishAsync(name, payload, context.RequestAborted).ConfigureAwait(false);
         await Answer
             .JsonAsync(
@@ -91,6 +92,7 @@ internal static class Control
             Tags = query["tag"].OfType<string>().Select(Tag).ToDictionary(),
         };
         var answers = new List<AnswerView>();
+        RefuseIfStuck(cluster);
 
         await foreach (
             var answer in cluster
@@ -164,5 +166,14 @@ internal static class Control
             ? buffer.AsMemory(0, length)
             // The rest of it is not read.
             : throw new ArgumentException($"payload must have at most {SharedItem.MaxLength} bytes");
+    }
+
+    /// <summary>An operator learns at once what keeps the member waiting, and not after the two minutes of a call (R17.13).</summary>
+    private static void RefuseIfStuck(ISwimCluster cluster)
+    {
+        if (cluster.FindContext()?.View.Permit is { MayServe: false, Obstacle: { } obstacle })
+        {
+            throw new InvalidOperationException($"This member is not admitted to a cluster. {obstacle}");
+        }
     }
 }

@@ -85,15 +85,20 @@ public sealed class OwnerLifetimeTests : NodeTests
     [Fact]
     public async Task A_write_whose_token_is_cancelled_waits_no_longer_for_the_sync()
     {
-        using var silent = new RawPeer();
-        using var patience = new CancellationTokenSource();
+        // With AloneAfter, any peer admits the member. This one answers no sync, and the clock stands still.
+        var options = TestCluster.Options;
+        var seed = Cluster.Start(options with { Config = options.Config with { Syncs = false } });
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var node = Cluster.Start(
-            TestCluster.Options with
+            options with
             {
-                Seeds = [SeedAddress.Parse($"{silent.EndPoint}")],
-                TimeProvider = new FakeTimeProvider(),
-            }
+                TimeProvider = clock,
+                AloneAfter = TimeSpan.FromSeconds(1),
+            },
+            seed
         );
+        await node.WaitUntilActiveAsync(Deadline.Token);
+        using var patience = new CancellationTokenSource();
         var writing = node.SetStateAsync("version", "1", patience.Token);
 
         // The loop takes requests in their order.

@@ -59,8 +59,8 @@ public sealed class FirstInstanceTests
         );
         var rotation = node.Keys.RotateAsync(null, Deadline.Token);
 
-        // A write waits for a seed too, but only for three probe periods.
-        await node.SetStateAsync("key", "value", Deadline.Token);
+        // The write of a feature waits for a seed too, but only for three probe periods.
+        await node.Context.SetStateAsync("swim:key", "value"u8.ToArray()).Within("the feature writes");
         Assert.Equal(key.Id, Assert.Single(node.Keys.Uses).Id);
         Assert.False(rotation.IsCompleted);
         await node.DisposeAsync();

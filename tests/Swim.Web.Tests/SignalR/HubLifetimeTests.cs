@@ -146,13 +146,17 @@ public sealed class HubLifetimeTests : HubFarm
     public async Task An_instance_whose_seed_is_silent_serves_its_own_clients_and_reports_what_it_could_not_send()
     {
         await using var silent = new Relay();
-        var server = await Own(new HubServer(OnSwim($"{silent.EndPoint}"))).StartAsync();
+        var server = Own(new HubServer(OnSwim($"{silent.EndPoint}")));
+        await server.Clients.All.SendAsync("Text", "before the start", Deadline.Token);
+        await server.StartAsync();
         var client = await ConnectAsync(server);
 
-        await server.Clients.All.SendAsync("Text", "hello", Deadline.Token);
+        await server.Clients.Client(client.Id).SendAsync("Text", "hello", Deadline.Token);
+        var waiting = server.Clients.All.SendAsync("Text", "to all", Deadline.Token);
 
         await client.ExpectAsync("hello");
         await server.App.StopAsync(Deadline.Token);
+        await Assert.ThrowsAsync<SwimException>(() => waiting);
         await Deadline.UntilAsync(() => server.Count("losses/not_joined") == 1, () => "the loss is counted");
     }
 

@@ -3,9 +3,8 @@ namespace Swim.Host;
 /// <summary>Begins and ends transmissions, which are sends, publishes and calls, and finds their receivers (R20.1).</summary>
 internal sealed class Transmissions(Messenger messenger, MessengerState state)
 {
-    // The shortest time for which a send or a publish waits for the join. It is long, because a service may start slowly, and a first instance waits
-    // for its admission.
-    private static readonly TimeSpan JoinWait = TimeSpan.FromMinutes(2);
+    // The shortest time for which a send or a publish waits for the join.
+    private static readonly TimeSpan JoinWait = CallGate.MaxWait;
 
     private readonly LinkedList<Transmission> _pending = [];
     private readonly LinkedList<Transmission> _unrouted = [];

@@ -52,10 +52,27 @@ internal sealed class HubBackplane
     }
 
     /// <inheritdoc cref="HubSender.SendAsync"/>
-    public Task SendAsync(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message) =>
-        _parts.Sender.TryHoldBack(hub, protocols, address, message)
+    /// <param name="token">
+    /// Cancels a send that waits for the member's admission. Later it ends only the caller's wait, because some clients may have the message by then.
+    /// </param>
+    public Task SendAsync(
+        LocalHub hub,
+        IHubProtocol[] protocols,
+        Delivery address,
+        HubMessage message,
+        CancellationToken token
+    )
+    {
+        if (Driver.Member.HoldsCalls || hub.HasWaitingSends)
+        {
+            return SendWhenServingAsync(hub, _parts.Sender.Prepare(hub, protocols, address, message), token);
+        }
+
+        var sending = _parts.Sender.TryHoldBack(hub, protocols, address, message)
             ? WaitUnlessHostStartsAsync()
             : _parts.Sender.SendAsync(hub, protocols, address, message);
+        return sending.WaitAsync(token);
+    }
 
     /// <summary>Adds a connection of any instance to a group, or removes it. It does nothing if no instance has the connection.</summary>
     /// <exception cref="IOException">An instance that may have the connection did not acknowledge the change.</exception>
@@ -80,6 +97,7 @@ internal sealed class HubBackplane
     )
     {
         var frame = HubSender.WriteWithinLimit(request);
+        await Driver.Member.WaitUntilServingAsync(token).ConfigureAwait(false);
         await WaitUnlessHostStartsAsync().WaitAsync(token).ConfigureAwait(false);
         var route = new Audience(AudienceKind.Connection, request.ConnectionId).RouteIn(request.Hub);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(token);
@@ -111,6 +129,28 @@ internal sealed class HubBackplane
                 $"An instance that may have connection '{request.ConnectionId}' did not reply. {failure.Message}",
                 failure
             );
+    }
+
+    /// <summary>R17.13: sends a message once the member may serve. The extension's queue keeps the order in which the member lets the sends pass.</summary>
+    private async Task SendWhenServingAsync(LocalHub hub, Delivery delivery, CancellationToken token)
+    {
+        var begun = new TaskCompletionSource<Task>();
+        hub.CountWaitingSends(1);
+        Driver.Member.WhenServing(refusal => Driver.Post(() => Begin(refusal)), token);
+        Driver.Member.TestHost?.NoteWait(begun.Task, "a send to a hub's clients", isBrief: false);
+        var sending = await begun.Task.ConfigureAwait(false);
+        await (sending.IsCompleted ? sending : sending.WaitAsync(token)).ConfigureAwait(false);
+        await WaitUntilReadyAsync().WaitAsync(token).ConfigureAwait(false);
+
+        void Begin(Exception? refusal)
+        {
+            var outcome = refusal is null ? SendAsync() : Task.FromException(refusal);
+            _parts.EndWaitingSend(hub);
+            Driver.Defer(() => begun.SetResult(outcome));
+        }
+
+        // An exception belongs to the caller, and must not end the extension.
+        async Task SendAsync() => await _parts.Sender.SendPreparedAsync(hub, delivery).ConfigureAwait(false);
     }
 
     /// <summary>

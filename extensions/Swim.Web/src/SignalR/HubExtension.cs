@@ -46,7 +46,15 @@ internal sealed class HubExtension : Extension
     /// <summary>
     /// Whether messages are held back until the join. The stop waits for the join then, because a tool may send during its start and stop at once.
     /// </summary>
-    private bool WaitsForJoin => Sender.HeldBack.HasFrames && !Start.IsReady;
+    private bool WaitsForJoin =>
+        Hubs.All.Any(hub => hub.HasWaitingSends)
+        || (Sender.HeldBack.HasFrames && (!Start.IsReady || View.Permit.MayServe));
+
+    public void EndWaitingSend(LocalHub hub)
+    {
+        hub.CountWaitingSends(-1);
+        ConfirmIfExiting();
+    }
 
     public override void Changed(IReadOnlyCollection<NodeIdentity> members)
     {

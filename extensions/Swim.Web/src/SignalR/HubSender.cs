@@ -24,15 +24,32 @@ internal sealed class HubSender(
 
     /// <summary>Delivers a message at this instance and holds it back for the others. Returns false, and does nothing, once the start is over.</summary>
     /// <inheritdoc cref="SendAsync"/>
-    public bool TryHoldBack(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message)
-    {
-        if (!HeldBack.IsActive)
+    public bool TryHoldBack(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message) =>
+        HeldBack.IsActive && TryHoldBack(hub, Prepare(hub, protocols, address, message));
+
+    /// <summary>Serializes a message in all protocols, because it is sent later, to receivers that are not known yet.</summary>
+    public Delivery Prepare(LocalHub hub, IHubProtocol[] protocols, Delivery address, HubMessage message) =>
+        address with
         {
-            return false;
+            Forms = Serialize(hub, message, protocols, _ => true).Forms,
+        };
+
+    /// <summary>Sends a message of <see cref="Prepare"/>, or holds it back. It runs no code of the application.</summary>
+    /// <exception cref="ArgumentException">The message is too long for another instance.</exception>
+    public Task SendPreparedAsync(LocalHub hub, Delivery delivery)
+    {
+        if (HeldBack.IsActive && TryHoldBack(hub, delivery))
+        {
+            return Task.CompletedTask;
         }
 
-        var delivery = address with { Forms = Serialize(hub, message, protocols, _ => true).Forms };
+        var sent = SendToPeers(delivery, TargetsOf(delivery, peers.AreTablesTrusted));
+        hub.Deliver(delivery);
+        return sent;
+    }
 
+    private bool TryHoldBack(LocalHub hub, Delivery delivery)
+    {
         if (!HeldBack.TryAdd(WriteWithinLimit(delivery), out var isFull) && !isFull)
         {
             return false;

@@ -45,7 +45,9 @@ internal sealed class HubStart(IExtensionEffects effects, PeerFinder finder, Hub
     private bool IsStepDone =>
         _step switch
         {
-            Step.Joining => effects.View.Phase is MemberPhase.Joined or MemberPhase.Left,
+            Step.Joining => effects.View
+                is { Phase: MemberPhase.Joined, Permit.MayServe: true }
+                    or { Phase: MemberPhase.Left },
             Step.Subscribing => effects.Topic.IsReady,
             Step.AwaitingOffers => !MayMissNewcomer,
             _ => !Array.Exists(_asked, peer => peer.IsIntroducing),

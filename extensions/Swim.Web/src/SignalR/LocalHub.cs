@@ -14,6 +14,10 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Audience, Members> _audiences = [];
+    private int _waitingSends;
+
+    /// <summary>Whether sends wait for the member's admission, or have just ended that wait. No later send may overtake them.</summary>
+    public bool HasWaitingSends => Volatile.Read(ref _waitingSends) > 0;
 
     public string Name => name;
 
@@ -21,6 +25,8 @@ internal sealed class LocalHub(string name, OwnRoutes routes, HubBackplaneTeleme
 
     /// <summary>The hub's other backplane; null if the hub has only Swim's. It is set before the first connection.</summary>
     public IFormerBackplane? Former { get; set; }
+
+    public void CountWaitingSends(int change) => Interlocked.Add(ref _waitingSends, change);
 
     /// <summary>Adds a connection. Returns the version of the routes that the peers must know to reach the connection.</summary>
     public ulong Add(LocalConnection connection)

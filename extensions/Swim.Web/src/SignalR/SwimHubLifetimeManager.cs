@@ -76,7 +76,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
     {
         ArgumentNullException.ThrowIfNull(connectionId);
 
-        if (_hub.Find(connectionId) is not { } connection)
+        if (_hub.HasWaitingSends || _hub.Find(connectionId) is not { } connection)
         {
             return SendAsync(
                 AudienceKind.Connection,
@@ -246,10 +246,6 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
     private static IEnumerable<string> NotEmpty(IReadOnlyList<string> names) =>
         names.Where(name => !string.IsNullOrEmpty(name));
 
-    /// <summary>
-    /// Sends a message to some audiences. The token ends only the wait for room in the buffers, because cancelling the send itself would leave some
-    /// clients with the message and others without.
-    /// </summary>
     private Task SendAsync(
         AudienceKind kind,
         string[] names,
@@ -262,9 +258,7 @@ internal sealed class SwimHubLifetimeManager<THub> : HubLifetimeManager<THub>
         string[] excludedIds = excluded is { Count: > 0 } ? [.. NotEmpty(excluded)] : [];
         excludedIds = _hub.Former is null ? excludedIds : [.. excludedIds, IFormerBackplane.BridgedId];
         var address = new Delivery(_hub.Name, kind, names, excludedIds, []);
-        return _backplane
-            .SendAsync(_hub, _protocols, address, new InvocationMessage(method, args))
-            .WaitAsync(token);
+        return _backplane.SendAsync(_hub, _protocols, address, new InvocationMessage(method, args), token);
     }
 
     private Task ChangeGroupAsync(

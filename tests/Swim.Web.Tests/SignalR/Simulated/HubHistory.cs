@@ -83,6 +83,29 @@ internal sealed class HubHistory(FaultRun run)
         return $"{id}";
     }
 
+    /// <summary>R17.13: suspends the promise of a message whose send waits for its instance's admission.</summary>
+    public void Hold(string text)
+    {
+        var id = int.Parse(text, null);
+        _messages[id] = _messages[id] with { IsHeld = true };
+    }
+
+    /// <summary>Ends that wait. The message counts as sent now, or must reach nobody if its send has failed.</summary>
+    public void Release(string text, bool hasSucceeded)
+    {
+        var id = int.Parse(text, null);
+        _messages[id] = hasSucceeded
+            ? _messages[id] with
+            {
+                IsHeld = false,
+                At = Now,
+            }
+            : _messages[id] with
+            {
+                MayGet = _ => false,
+            };
+    }
+
     public void Read(VirtualClient client, string text)
     {
         var id = int.Parse(text, null);
@@ -159,7 +182,8 @@ internal sealed class HubHistory(FaultRun run)
     private bool MayBeLost(Message message, VirtualHub owner, Contact contact)
     {
         var sender = message.Sender;
-        return !run.Promises(Guarantee.HubDelivery)
+        return message.IsHeld
+            || !run.Promises(Guarantee.HubDelivery)
             || run.Fleet.MayMissNewcomer(sender.Process, owner.Process, message.At)
             || (
                 sender != owner
@@ -206,6 +230,7 @@ internal sealed class HubHistory(FaultRun run)
         VirtualHub Sender,
         double At,
         string? Group,
-        Func<VirtualClient, bool> MayGet
+        Func<VirtualClient, bool> MayGet,
+        bool IsHeld = false
     );
 }

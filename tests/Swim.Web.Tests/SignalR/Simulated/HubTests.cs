@@ -269,6 +269,62 @@ public sealed class HubTests
         Assert.True(newcomer.Knows(late));
     }
 
+    [Fact]
+    public void R17_13_Sends_wait_for_the_admission_and_then_arrive_in_order_unless_they_were_cancelled()
+    {
+        var (first, client) = StartTwo();
+        var newcomer = StartCutOff(first);
+        using var cancellation = new CancellationTokenSource();
+        var one = newcomer.Manager.SendAllAsync("one", [], None);
+        var cancelled = newcomer.Manager.SendAllAsync("cancelled", [], cancellation.Token);
+        var two = newcomer.Manager.SendAllAsync("two", [], None);
+        _cluster.Run(20);
+        Assert.DoesNotContain([one, cancelled, two], sending => sending.IsCompleted);
+
+        cancellation.Cancel();
+        _cluster.Within(1, () => cancelled.IsCanceled);
+        _cluster.Network.Heal();
+
+        _cluster.Within(30, () =>
+            one.IsCompletedSuccessfully && two.IsCompletedSuccessfully && client.Texts.Count >= 2
+        );
+        Assert.Equal(["one", "two"], client.Texts);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R17_13_A_send_without_admission_fails_after_two_minutes_or_at_the_stop(bool stops)
+    {
+        var (first, client) = StartTwo();
+        var newcomer = StartCutOff(first);
+        Task[] calls =
+        [
+            newcomer.Manager.SendAllAsync("lost", [], None),
+            newcomer.Manager.AddToGroupAsync(client.ConnectionId, "red", None),
+        ];
+        _cluster.Run(stops ? 10 : 119);
+        Assert.DoesNotContain(calls, call => call.IsCompleted);
+
+        if (stops)
+        {
+            newcomer.Process.Stop();
+        }
+
+        _cluster.Within(1.1, () => calls.All(call => call.IsCompleted));
+        Assert.All(calls, call => Assert.IsType<SwimException>(call.Exception?.InnerException));
+        _cluster.Network.Heal();
+        _cluster.Run(20);
+        Assert.Empty(client.Texts);
+    }
+
+    private VirtualHub StartCutOff(VirtualHub seed)
+    {
+        var machine = _cluster.Add(null, seed.Machine);
+        _cluster.Split(machine);
+        return new VirtualHub(machine);
+    }
+
     private double Join(VirtualClient client, string group)
     {
         var joining = client.Hub.Manager.AddToGroupAsync(client.ConnectionId, group, None);

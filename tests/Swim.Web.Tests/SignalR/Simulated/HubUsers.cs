@@ -164,7 +164,8 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
             bool MayFail() =>
                 hub != client.Hub
                 && (
-                    history.IsDisturbed(hub, client.Hub, began, Now)
+                    changing.Exception?.InnerException is SwimException
+                    || history.IsDisturbed(hub, client.Hub, began, Now)
                     || run.Fleet.MayMissNewcomer(hub.Process, client.Hub.Process, began)
                 );
 
@@ -223,16 +224,30 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
 
     private void Sent(VirtualHub sender, Task sending, string text)
     {
-        if (!sending.IsCompletedSuccessfully)
+        if (sending.IsCompletedSuccessfully)
         {
-            Follow(sender, sending, $"{sender} sends {text}", double.MaxValue, _ => { });
+            return;
         }
+
+        Action<bool> ended = _ => { };
+
+        if (sender.Process.Context.HoldsCalls)
+        {
+            history.Hold(text);
+            ended = hasSucceeded => history.Release(text, hasSucceeded);
+        }
+
+        Follow(sender, sending, $"{sender} sends {text}", double.MaxValue, ended);
     }
 
-    /// <summary>An operation may throw only an <see cref="IOException"/>, and must end by its limit unless its own process is held up.</summary>
+    /// <summary>
+    /// An operation may throw only an <see cref="IOException"/>, or be refused by a member that waits for admission. It must end by its limit unless its own
+    /// process is held up.
+    /// </summary>
     private void Follow(VirtualHub hub, Task task, string what, double limit, Action<bool> ended)
     {
         var began = Now;
+        var waits = !hub.Process.Context.View.Permit.MayServe;
         run.Timeline.TellDetail(what);
         _operations.Add((hub, task, what));
         _ = task.ContinueWith(
@@ -248,8 +263,10 @@ internal sealed class HubUsers(FaultRun run, HubHistory history)
             run.Timeline.TellDetail($"{what}: {failure?.Message ?? "done"}");
 
             if (
-                failure is not (null or IOException)
-                || (Now > limit && hub.Process.Scheduler.HeldUpUntil <= began)
+                (
+                    failure is not (null or IOException)
+                    && !(waits && failure is SwimException or ObjectDisposedException)
+                ) || (Now > limit && hub.Process.Scheduler.HeldUpUntil <= began)
             )
             {
                 history.Fail($"This threw or took too long: {what} {failure}");
