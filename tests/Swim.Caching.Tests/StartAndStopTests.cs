@@ -45,14 +45,16 @@ public sealed class StartAndStopTests
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Tier", "Slow")]
-    public async Task A_tool_that_reaches_no_seed_warns_if_it_has_removed_something(bool removes)
+    public async Task A_tool_that_reaches_no_seed_fails_if_it_has_removed_something(bool removes)
     {
         using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         await using var tool = new Instance(null, new() { Member = Configure });
         await tool.StartAsync(Deadline.Token);
         await (removes ? tool.Cache.ChangeAsync("key") : ValueTask.CompletedTask);
-        await tool.DisposeAsync().Within("it stops");
+        var failure = await Record.ExceptionAsync(() => tool.StopAsync(Deadline.Token).Within("it stops"));
+        await tool.AbandonAsync();
 
+        Assert.Equal(removes ? SwimError.NotConnected : null, ((SwimException?)failure)?.Error);
         Assert.Equal(
             removes ? 1 : 0,
             tool.Warnings.Count(warning => warning.Contains("it has not joined the cluster"))
@@ -62,6 +64,42 @@ public sealed class StartAndStopTests
         {
             member.Seeds.Add($"{silent.Client.LocalEndPoint}");
             member.LeaveTimeout = TimeSpan.FromSeconds(1);
+        }
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_tool_that_never_starts_its_host_fails_if_it_has_seeds_and_has_removed_something(
+        bool hasSeeds,
+        bool removes
+    )
+    {
+        var tool = new Instance(
+            null,
+            new() { Member = hasSeeds ? member => member.Seeds.Add("127.0.0.1:1") : null }
+        );
+        await tool.GetAsync("kept", "old");
+        await (removes ? tool.Cache.ChangeAsync("key") : ValueTask.CompletedTask);
+
+        var failure = await Record.ExceptionAsync(tool.AbandonAsync);
+
+        Assert.Equal(hasSeeds && removes ? true : null, failure?.Message.Contains("never started"));
+    }
+
+    [Fact]
+    public async Task A_start_that_fails_after_a_removal_keeps_its_own_error()
+    {
+        var service = new Instance(null, new() { Member = Configure });
+        await service.Cache.ChangeAsync("key");
+
+        Assert.Contains("no-key", await service.FailsToStartAsync());
+
+        static void Configure(SwimOptions member)
+        {
+            member.Seeds.Add("127.0.0.1:1");
+            member.AcknowledgedChecks.Clear();
         }
     }
 

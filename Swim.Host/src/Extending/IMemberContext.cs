@@ -74,6 +74,13 @@ internal interface IMemberContext
     /// <summary>Waits like <see cref="WhenServing"/> if the member <see cref="HoldsCalls"/>, for a call whose order does not matter.</summary>
     Task WaitUntilServingAsync(CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Notes that the application has been told of a success which the cluster must still learn of. A service with seeds fails its stop, its disposal or
+    /// its process if that has not happened by then.
+    /// </summary>
+    /// <param name="findLoss">Returns a sentence that says what would be lost now, or null. Any thread may call it.</param>
+    void Owe(Func<string?> findLoss);
+
     PeerState StateOf(NodeIdentity process);
 
     /// <summary>Has the member look for a verdict on a silent process, which the <see cref="View"/> shows later. The caller repeats the call while it waits.</summary>

@@ -33,6 +33,7 @@ internal sealed partial class SwimService
             return _context ??= new MemberContext(setup, HostStart)
             {
                 TestHost = Isolation?.MemberOf(name, setup.Clock, CrashAsync),
+                Owing = Owe,
                 TagEditing = editor => EditTagsAsync(editor, CancellationToken.None),
             };
         }
@@ -67,6 +68,7 @@ internal sealed partial class SwimService
         using var limit = new CancellationTokenSource(StopTimes.Exit);
         _context?.FinishAsync(Ending.Exit, limit.Token).Wait(StopTimes.StarvedExit);
         _context?.FlushLogAsync().Wait(StopTimes.Log);
+        FailProcessIfLost();
     }
 
     /// <summary>

@@ -121,6 +121,7 @@ internal sealed partial class SwimService(
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
+        _isStartUnfinished = true;
         Isolation?.ThrowIfCrashed();
         var settings = services.GetMemberSettings(name);
         var webChecks = CreateWebChecks();
@@ -161,6 +162,7 @@ internal sealed partial class SwimService(
         }
 
         await AwaitJoinAsync(cancellationToken).ConfigureAwait(false);
+        _isStartUnfinished = false;
     }
 
     private async Task StartMemberAsync(CancellationToken cancellationToken)
@@ -277,6 +279,7 @@ internal sealed partial class SwimService(
         // Ends the waits for a start that did not happen.
         _started.TrySetException(new ObjectDisposedException(nameof(ISwimCluster)));
         _ = _started.Task.Exception;
+        ThrowIfLost();
     }
 
     /// <summary>Waits for the start of the member.</summary>

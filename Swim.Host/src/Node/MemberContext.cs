@@ -93,6 +93,9 @@ internal sealed class MemberContext : IMemberContext
     /// <summary>Publishes the tags of a service with a new editor; null for a node without a service.</summary>
     public Func<TagEditor, Task>? TagEditing { get; init; }
 
+    /// <summary>Gets the calls of <see cref="Owe"/>; null for a node without a service.</summary>
+    public Action<Func<string?>>? Owing { get; init; }
+
     public Task Started => _started.Task;
 
     public long StartedAt { get; private set; }
@@ -262,6 +265,8 @@ internal sealed class MemberContext : IMemberContext
             }
         }
     }
+
+    public void Owe(Func<string?> findLoss) => Owing?.Invoke(findLoss);
 
     public PeerState StateOf(NodeIdentity process) =>
         new(Snapshot?.StandingOf(process) ?? Standing.Unknown, Messenger.FateOf(process));

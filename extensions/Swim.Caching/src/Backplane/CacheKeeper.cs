@@ -53,6 +53,9 @@ internal sealed class CacheKeeper : Extension
 
     // Whether this instance is alone because it believes that all others have ended. Their silence is then no reason to distrust the memory.
     private bool _isSoleSurvivor;
+
+    // The peers that the member knew when it began to publish although it waited for admission; null unless it is in that state.
+    private HashSet<NodeIdentity>? _waitingGroup;
     private bool _mayWarnOfLoss;
     private bool _isStopped;
     private Ending _ending;
@@ -91,8 +94,11 @@ internal sealed class CacheKeeper : Extension
     public override TimeSpan? FinishTime => _ending == Ending.Exit ? Timeout.InfiniteTimeSpan : null;
 
     private bool IsAwaitingOthers =>
-        !Sender.IsReady
-        && (Sender.HasSent || (_ending == Ending.Stop && _instances.Snapshot.Members.Count > 0));
+        (_waitingGroup is not null && Sender.HasChanged)
+        || (
+            !Sender.IsReady
+            && (Sender.HasSent || (_ending == Ending.Stop && _instances.Snapshot.Members.Count > 0))
+        );
 
     private Trust Trust => Memory.Trust;
 
@@ -149,8 +155,9 @@ internal sealed class CacheKeeper : Extension
     {
         // R21.5: a newcomer's removals do not wait for a member that has left, so that member must know at once.
         var hasLeft = View.Snapshot is { HasLeft: true };
+        var isAdmittedLate = FollowAdmission();
 
-        if (hasLeft || (!Sender.IsReady && _instances.UnconfirmedTime != TimeSpan.MaxValue))
+        if (hasLeft || isAdmittedLate || (!Sender.IsReady && _instances.UnconfirmedTime != TimeSpan.MaxValue))
         {
             Step();
         }
@@ -260,6 +267,31 @@ internal sealed class CacheKeeper : Extension
         _relay.DropOld();
         _catchUp.DropOld();
         _waits.CheckAll();
+    }
+
+    /// <summary>R21.1: returns whether the member has just been admitted among peers that its earlier removals could not reach.</summary>
+    private bool FollowAdmission()
+    {
+        if (!View.Permit.MayServe)
+        {
+            _waitingGroup ??= View.Phase == MemberPhase.Joined ? [.. KnownPeers()] : null;
+            return false;
+        }
+
+        var isLate = _waitingGroup?.IsSupersetOf(KnownPeers()) == false;
+        _waitingGroup = null;
+
+        if (isLate)
+        {
+            Sender.NoteAdmittedLate();
+        }
+
+        return isLate;
+
+        IEnumerable<NodeIdentity> KnownPeers() =>
+            _instances
+                .Snapshot.Members.Select(peer => peer.Identity)
+                .Where(_instances.Snapshot.HasMetadataOf);
     }
 
     private bool HasEnded(MemberRecord<NodeIdentity> other) => Member.StateOf(other.Identity).HasEnded;

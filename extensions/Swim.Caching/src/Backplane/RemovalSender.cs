@@ -22,6 +22,7 @@ internal sealed class RemovalSender(IExtensionEffects effects, TrustedMemory mem
     private long _sentAtTimestamp;
     private volatile bool _hasSent;
     private volatile bool _isReady;
+    private bool _hasChanged;
     private bool _hasLoggedLoss;
     private bool _warnsOfNextRemoval;
 
@@ -34,6 +35,9 @@ internal sealed class RemovalSender(IExtensionEffects effects, TrustedMemory mem
 
     /// <summary>Whether this instance has ever tried to send a removal.</summary>
     public bool HasSent => _hasSent;
+
+    /// <summary>Whether the application has changed or removed an entry, also before the host's start. The announcement of a load does not count.</summary>
+    public bool HasChanged => Volatile.Read(ref _hasChanged);
 
     public TimeSpan SinceLastSent => _clock.GetElapsedTime(Volatile.Read(ref _sentAtTimestamp));
 
@@ -49,6 +53,15 @@ internal sealed class RemovalSender(IExtensionEffects effects, TrustedMemory mem
         if (_warnsOfNextRemoval && Interlocked.Exchange(ref _warnsOfNextRemoval, false))
         {
             CacheLog.NotDelivered(logger, effects.Topic.Name, "they were made after its member had stopped");
+        }
+
+        if (
+            !HasChanged
+            && removals is [{ Kind: not RemovalKind.Copy }, ..]
+            && !Interlocked.Exchange(ref _hasChanged, true)
+        )
+        {
+            effects.Member.Owe(FindLoss);
         }
 
         _witness.CountRemoval();
@@ -73,6 +86,9 @@ internal sealed class RemovalSender(IExtensionEffects effects, TrustedMemory mem
     /// <summary>Makes the next removal log a warning, because the member has stopped and any further removal is lost.</summary>
     public void WarnOfNextRemoval() => Volatile.Write(ref _warnsOfNextRemoval, true);
 
+    /// <summary>Notes that the removals so far have reached only other members that waited for admission, and not the cluster.</summary>
+    public void NoteAdmittedLate() => HasLostRemovals |= HasChanged;
+
     public void ResendIfLost()
     {
         _hasLoggedLoss = HasLostRemovals || (_hasLoggedLoss && HasUnsent);
@@ -83,6 +99,12 @@ internal sealed class RemovalSender(IExtensionEffects effects, TrustedMemory mem
             _ = Publish([Removal.All]);
         }
     }
+
+    /// <summary>The other instances clear their memories if a sender that they know vanishes. Only the removals of a sender that they never met are lost.</summary>
+    private string? FindLoss() =>
+        effects.Member.View.Permit.MayServe && (_isReady || !HasUnsent)
+            ? null
+            : $"The removals from {effects.Topic.Name} have not reached the other instances, which may keep serving the old values.";
 
     private bool TryHold(ReadOnlySpan<Removal> removals)
     {
