@@ -5,6 +5,9 @@ namespace Swim.Host;
 /// <content>The bounds of the options.</content>
 public sealed partial record SwimNodeOptions
 {
+    // A member looks up, asks and checks each seed until it has joined, so thousands of them would stall its start.
+    private const int MaxSeeds = 500;
+
     /// <summary>The smallest bound of a recording, in bytes: room for several hundred members.</summary>
     internal const int MinRecordingBytes = 65_536;
 
@@ -50,6 +53,7 @@ public sealed partial record SwimNodeOptions
                 ),
             () => RequireDurationOrZero(SeedWarningDelay, nameof(SeedWarningDelay)),
             () => RequireName(ClusterName, nameof(ClusterName)),
+            RequireFewSeeds,
             RequireAcceptedNames,
             RequireKeys,
             RequireSigning,
@@ -71,6 +75,13 @@ public sealed partial record SwimNodeOptions
     /// <summary>R14.12 needs the Nacks of helpers, the memory of a suspicion, and a Down that can be refuted.</summary>
     internal static bool AllowsFastCrashDetection(SwimConfig config) =>
         config is { MaxLocalHealth: > 0, SuspicionConfirmations: > 0, DownIsFinal: false };
+
+    private void RequireFewSeeds() =>
+        Require(
+            Seeds.Count <= MaxSeeds,
+            nameof(Seeds),
+            $"must have at most {MaxSeeds} entries, but has {Seeds.Count}. List a few machines, or one DNS name for all"
+        );
 
     private void RequireJoinRetries()
     {

@@ -19,7 +19,7 @@ public sealed partial class ProductionCheckTests
     [InlineData("Production", $"{Deployed}|{Seeds}|{Key}|Preset=Local", "local-preset")]
     [InlineData("Production", $"{Deployed}|{Seeds}|{Key}|Preset=Local|AcknowledgedChecks=local-preset", "")]
     [InlineData("Production", $"{Deployed}|AcknowledgedChecks=no-key,no-seeds", "")]
-    [InlineData("Development", $"{Deployed}|{Key}|Preset=Local", "")]
+    [InlineData("Development", $"{Deployed}|{Seeds}|{Key}|Preset=Local", "")]
     public async Task A_mistake_is_logged_once_and_stays_as_a_hint(
         string environment,
         string settings,

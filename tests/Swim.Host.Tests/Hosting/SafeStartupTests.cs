@@ -21,10 +21,15 @@ public sealed partial class SafeStartupTests
     [InlineData("Production", $"{Deployed}|Keys={KeyText}|Seeds=", "no-seeds")]
     [InlineData("Production", $"{Deployed}|AcknowledgedChecks=no-key,no-settings", "no-seeds")]
     [InlineData("Production", $"{Local}|AcknowledgedChecks=no-settings", "no-key")]
-    [InlineData("Development", Deployed, "no-key")]
+    [InlineData("Development", Deployed, "no-seeds no-key")]
+    [InlineData("Development", $"{Deployed}|Keys={KeyText}", "no-seeds")]
+    [InlineData("Production", "Bind=:7946|Seeds=127.0.0.1:7946", "no-seeds no-key")]
+    [InlineData("Development", "Bind=:7946|Seeds=localhost,[::1]:7946", "no-seeds no-key")]
+    [InlineData("Production", "Bind=:7946|Seeds=127.0.0.1:7946,127.0.0.1:7947", "no-key")]
+    [InlineData("Production", "Bind=127.0.0.1:7946|Seeds=127.0.0.1:7946", "no-key")]
     [InlineData("Development", $"Bind=:0|{Seeds}", "no-key")]
-    [InlineData("Development", $"Bind=[::]:0|Advertise=127.0.0.1", "no-key")]
-    public async Task A_service_that_lacks_seeds_or_a_key_does_not_start(
+    [InlineData("Development", $"Bind=[::]:0|Advertise=127.0.0.1", "no-seeds no-key")]
+    public async Task R17_14_A_service_that_lacks_seeds_or_a_key_does_not_start(
         string environment,
         string settings,
         string ids
@@ -42,7 +47,7 @@ public sealed partial class SafeStartupTests
 
     [Theory]
     [InlineData("Development", Local)]
-    [InlineData("Development", $"{Deployed}|Keys={KeyText}")]
+    [InlineData("Development", $"{Deployed}|Keys={KeyText}|AcknowledgedChecks=no-seeds")]
     [InlineData("Production", $"{Deployed}|{Seeds}|Keys={KeyText}")]
     [InlineData("Production", $"{Deployed}|{Seeds}|Keys={KeyText}|Encryption=Accepted")]
     [InlineData("Production", $"{Deployed}|{Seeds}|AcknowledgedChecks=No-Key")]
@@ -53,6 +58,20 @@ public sealed partial class SafeStartupTests
         await using var host = await Create(environment, settings).StartedAsync();
 
         Assert.Equal(IPAddress.Loopback, host.Cluster.LocalEndPoint.Address);
+    }
+
+    [Fact]
+    public async Task A_service_has_at_most_500_seeds()
+    {
+        static string With(int count) =>
+            $"{Local}|Seeds={string.Join(',', Enumerable.Range(1, count).Select(n => $"127.1.{n / 250}.{1 + (n % 250)}:1"))}";
+
+        Assert.Contains(
+            "at most 500 entries, but has 501",
+            await Create("Development", With(501)).RefusalAsync()
+        );
+        Assert.Contains("but has 5000", await Create("Development", With(5000)).RefusalAsync());
+        await using var host = await Create("Development", With(500)).StartedAsync();
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -21,11 +22,13 @@ internal static class StartupChecks
         var isDevelopment = board.IsDevelopment;
         var (node, problems) = (settings.Node, settings.Problems);
         var source = SettingsSource.Of(services, member);
-        var lacksSeeds = !isDevelopment && !settings.HasSeeds && !MayLackSeeds(node);
-        var lacksKey =
-            (!isDevelopment || node.IsReachable)
-            && !settings.HasKeys
-            && !node.Acknowledges(ProductionCheck.NoKey);
+        var isDeployed = !isDevelopment || node.IsReachable;
+        var isOwnSeed = node.IsReachable && HasOnlyOwnLoopback(services, member, settings);
+
+        // A test host gets its seeds when it starts.
+        var needsSeeds = isDeployed && services.GetService<TestIsolation>() is null;
+        var lacksSeeds = needsSeeds && (!settings.HasSeeds || isOwnSeed) && !MayLackSeeds(node);
+        var lacksKey = isDeployed && !settings.HasKeys && !node.Acknowledges(ProductionCheck.NoKey);
 
         foreach (var stray in source.FindStrays(services, settings.Options))
         {
@@ -39,7 +42,7 @@ internal static class StartupChecks
 
         string?[] found =
         [
-            lacksSeeds ? NoSeeds(node, source) : null,
+            lacksSeeds ? NoSeeds(node, source, isOwnSeed) : null,
             lacksKey ? NoKey(node, source) : null,
             .. services.GetKeyedServices<StartupCheck>(member).Select(check => check(node)),
         ];
@@ -61,20 +64,41 @@ internal static class StartupChecks
         }
     }
 
+    /// <summary>Whether each seed is the member itself on loopback. That holds in every container, so such seeds lead to no other instance.</summary>
+    private static bool HasOnlyOwnLoopback(
+        IServiceProvider services,
+        string member,
+        MemberSettings settings
+    ) =>
+        settings is { Options.SeedsFile: null, Node: { Seeds.Count: > 0, SeedProviders.Count: 0 } node }
+        && node.Seeds.All(seed => IsOwnLoopback(seed, node.BindEndPoint))
+        && !services.GetKeyedServices<ISeedProvider>(member).Any();
+
+    private static bool IsOwnLoopback(SeedAddress seed, IPEndPoint bind)
+    {
+        var isLocalhost = seed.Host.TrimEnd('.').Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        var address = isLocalhost ? IPAddress.Loopback : seed.Literal?.Address;
+        return seed.Port == bind.Port
+            && address is not null
+            && IPAddress.IsLoopback(address)
+            && (SwimNodeOptions.IsAny(bind.Address) || address.Equals(bind.Address));
+    }
+
     private static bool MayLackSeeds(SwimNodeOptions node) =>
         node.Acknowledges(ProductionCheck.NoSeeds) || node.Acknowledges(CheckOfSeeds(node));
 
     private static ProductionCheck CheckOfSeeds(SwimNodeOptions node) =>
         node.IsReachable ? ProductionCheck.NoSeeds : ProductionCheck.NoSettings;
 
-    private static string NoSeeds(SwimNodeOptions node, SettingsSource source)
+    private static string NoSeeds(SwimNodeOptions node, SettingsSource source, bool isOwnSeed)
     {
         var port = node.BindEndPoint.Port is > 0 and var own ? own : AddressText.DefaultPort;
         var bind = node.IsReachable ? "" : $"\n    {source.VariableOf("Bind")}=:{port}";
         var id = CheckOfSeeds(node).Id;
+        var besides = isOwnSeed ? $" but itself, at {node.Seeds[0]}" : "";
 
         return $"""
-            {id}: This service has no Seeds, so each instance would be a cluster of its own, and run every job.
+            {id}: This service has no Seeds{besides}, so each instance would be a cluster of its own, and run every job.
             Give all instances the same settings, with the names or addresses of their machines:{bind}
                 {source.VariableOf("Seeds")}=host-1:{port},host-2:{port}
             If only one instance ever runs, acknowledge the check {ProductionCheck.NoSeeds.Id} instead.
