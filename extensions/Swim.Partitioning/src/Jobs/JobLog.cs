@@ -171,4 +171,11 @@ internal static partial class JobLog
         "{Count} instances in a row have crashed or were lost while they ran the job {Job}, so its next attempt may wait for up to {Seconds:0} s. Check whether the job crashes its process, for example by using too much memory. If the processes were killed from outside, the option WaitAfterCrashes = false turns the wait off"
     )]
     public static partial void KeepsCrashing(ILogger logger, int count, string job, double seconds);
+
+    [LoggerMessage(
+        60,
+        LogLevel.Error,
+        "The stop of this member has cancelled the run of the job {Job} for {ScheduledAt:u}, and no other member is left to repeat it. Check what the run has left undone. With the option LastRunFile, the next start would make up for it"
+    )]
+    public static partial void NotRepeated(ILogger logger, string job, DateTimeOffset scheduledAt);
 }

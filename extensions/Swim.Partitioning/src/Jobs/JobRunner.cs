@@ -25,6 +25,9 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private AwakeTime _eventAt;
     private int _writes;
 
+    // The scheduled time of the run that the member's stop has cancelled.
+    private DateTimeOffset? _cancelledByStop;
+
     private JobRunner(IExtensionEffects effects, JobSetup setup)
         : base(effects)
     {
@@ -175,6 +178,16 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     public override void Stop()
     {
+        // R22.6: this is judged last, because members that stop together still see each other when their runs are cancelled.
+        if (
+            _cancelledByStop is { } time
+            && _setup.Options.LastRunFile is null
+            && View.Snapshot is { Members.Count: 0 }
+        )
+        {
+            JobLog.NotRepeated(_logger, Job.Name, time);
+        }
+
         Effects.Defer(_stopped.SetResult);
         End();
     }
@@ -194,7 +207,12 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
 
     void IJobEffects.Cancel() => _work.Cancel();
 
-    void IJobEffects.Count(JobRunRecord run) => _metrics!.Ended(run);
+    void IJobEffects.Count(JobRunRecord run)
+    {
+        _metrics!.Ended(run);
+        _cancelledByStop =
+            IsMemberStopping && run.Outcome == JobOutcome.Cancelled ? run.Run.ScheduledAt : null;
+    }
 
     void IJobEffects.KeepTrace(JobRunRecord run, Exception failure) =>
         Effects.Defer(() => FailureTraces.Of(Member).Add(Job.Name, run.Error!, failure));

@@ -26,6 +26,9 @@ internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(e
 
     protected StopStage Stage { get; private set; }
 
+    /// <summary>Whether the member stops in an orderly way. An extension can also be ended while its member continues.</summary>
+    protected bool IsMemberStopping { get; private set; }
+
     /// <summary>Whether work is under way that is waited for even after the member has stopped.</summary>
     protected abstract bool IsBusy { get; }
 
@@ -37,6 +40,7 @@ internal abstract class LeasedExtension(IExtensionEffects effects) : Extension(e
     {
         if (ending == Ending.Stop)
         {
+            IsMemberStopping = true;
             End();
         }
     }
