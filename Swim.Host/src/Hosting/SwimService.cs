@@ -228,7 +228,7 @@ internal sealed partial class SwimService(
         catch (TimeoutException exception)
         {
             throw new SwimStartException(
-                $"{new KnownNames(Node.Snapshot).Describe(Identity)} did not join a cluster within JoinTimeout ({Settings.JoinTimeout}). Check that a seed runs and can be reached over UDP.",
+                $"{new KnownNames(Node.Snapshot).Describe(Identity)} did not join a cluster within JoinTimeout ({Settings.JoinTimeout}). {Node.Context.View.Permit.Obstacle ?? "Check that a seed runs, has the same keys and ClusterName, and can be reached."}",
                 exception
             );
         }
