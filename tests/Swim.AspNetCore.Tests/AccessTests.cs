@@ -194,7 +194,9 @@ public sealed class AccessTests
     {
         await using var site = new GuardedSite();
         site.App.MapSwim("/alone").AllowAnonymous();
-        site.App.MapSwim("/both").RequireAuthorization().AllowAnonymous();
+        site.App.MapSwim("/both")
+            .RequireAuthorization(policy => policy.RequireRole("operator"))
+            .AllowAnonymous();
         site.App.MapGroup("/public").AllowAnonymous().MapSwim().RequireAuthorization();
         await site.ServeAsync();
 

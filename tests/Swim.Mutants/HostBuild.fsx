@@ -152,7 +152,16 @@ let writeCoreProject (library: string) (suite: string) : unit =
 let writeProject (library: string) (suite: string) : unit =
     let built = builtFolder suite
     let folder = projectFolder library
-    let sources = writeSources library
+
+    // A file that the project takes from another library is compiled without mutants.
+    let linked =
+        [
+            for item in
+                Regex.Matches(File.ReadAllText $"{folder}/{library}.csproj", "<Compile Include=\"(.+?)\"") do
+                $"{folder}/{item.Groups[1].Value}"
+        ]
+
+    let sources = writeSources library @ linked
 
     write
         $"{room}/{library}/{library}.csproj"

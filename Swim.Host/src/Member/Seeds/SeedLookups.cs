@@ -135,9 +135,10 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     public bool AreAllKnown =>
         member.Options.SeedProviders.All(provider =>
             _provided.GetValueOrDefault(provider) is { Seeds.Count: > 0, Fault: null }
-        )
-        && All.All(seed => EndPointsOf(seed).Count > 0)
-        && !UnresolvedNames.Any();
+        ) && HaveAllNamesResolved;
+
+    private bool HaveAllNamesResolved =>
+        All.All(seed => EndPointsOf(seed).Count > 0) && !UnresolvedNames.Any();
 
     private bool IsAdmitted => member.Life.Now.Admission == Admission.Admitted;
 

@@ -82,6 +82,27 @@ public sealed class VerdictTests : PathTest
     }
 
     [Fact]
+    public void R16_10_A_closed_port_also_answers_an_earlier_check()
+    {
+        var (asker, vacant) = (Cluster.Start(), Cluster.Add());
+        Signs[] asked =
+        [
+            new(new NodeIdentity(vacant.EndPoint, 1)),
+            new(NodeIdentity.Unknown(vacant.EndPoint)),
+        ];
+        var ended = 0;
+
+        foreach (var signs in asked)
+        {
+            vacant.Icmp.AreDropped = signs == asked[0];
+            asker.Do(() => asker.Member.Judge.Ports.CheckUdp(signs, since: 0, () => ended++));
+            Cluster.Run(0.1);
+        }
+
+        Assert.Equal((2, true), (ended, asked[0].UdpClosedAt >= 0));
+    }
+
+    [Fact]
     public void R20_11_A_process_that_was_heard_stays_so_until_its_next_closure()
     {
         var all = Cluster.Form(2);

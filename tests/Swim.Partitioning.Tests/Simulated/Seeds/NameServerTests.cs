@@ -53,11 +53,11 @@ public sealed class NameServerTests : SeededService
     {
         var only = Plan(1, "one name")[0].Start();
 
-        for (var step = 0; step < 40; step++)
+        for (var step = 0; step < 60; step++)
         {
             // The machines are up, so their closed ports would let the member found a cluster.
             List(only, Cluster.Add());
-            Cluster.Run(0.25);
+            Cluster.Run(1);
         }
 
         Assert.False(only.Parts.Permit.MayServe);

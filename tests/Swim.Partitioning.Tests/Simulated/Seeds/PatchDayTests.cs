@@ -40,7 +40,9 @@ public sealed class PatchDayTests : SeededService
     public void R17_12_Of_two_members_that_stop_together_at_most_one_was_the_last()
     {
         var all = RunWithDisks(2, "addresses");
-        Array.ForEach(all, one => one.Process.Stop());
+        Array.ForEach(all, one => one.Leave());
+        Cluster.Run(1);
+        Array.ForEach(all, one => one.Crash());
         Cluster.Run(10);
         Cluster.Split(all[1]);
         Array.ForEach(all, one => one.Start());
