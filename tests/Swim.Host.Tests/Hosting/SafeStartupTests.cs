@@ -3,7 +3,7 @@ using static Swim.Host.Tests.Support.ConfiguredHost;
 
 namespace Swim.Host.Tests;
 
-/// <summary>In Development, everything works on loopback without settings. Anywhere else, a service needs seeds and a key.</summary>
+/// <summary>R17.14: in Development, everything works on loopback without settings. Anywhere else, a service needs seeds and a key.</summary>
 public sealed partial class SafeStartupTests
 {
     private const string Local = "Bind=127.0.0.1:0";

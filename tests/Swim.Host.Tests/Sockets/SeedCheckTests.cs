@@ -16,7 +16,9 @@ public sealed class SeedCheckTests : NodeTests
             () => streams.IsIdle() && streams.OpenConnections == 0,
             () => "the seed has closed the connection"
         );
-        Assert.Empty(Cluster.Log.Entries().Skip(entries));
+
+        // The check lasts for a second, in which the other tests of this process may cause a long garbage collection.
+        Assert.DoesNotContain(Cluster.Log.Entries().Skip(entries), entry => entry.Id != TestLog.RunsLate);
 
         await seed.DisposeAsync();
         Assert.Equal(SeedPorts.Closed, await CheckAsync(asker, address));

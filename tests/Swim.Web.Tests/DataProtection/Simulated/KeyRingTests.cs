@@ -83,12 +83,14 @@ public sealed class KeyRingTests
         var calls = one.Calls;
 
         Assert.True(one.LookFor(lost).IsCompleted);
+        _cluster.Run(2);
         Assert.Equal(calls, one.Calls);
 
         Start(one.Machine);
         _cluster.Run(20);
         calls = one.Calls;
         Await(one.LookFor(lost));
+        _cluster.Run(2);
         Assert.True(one.Calls > calls);
     }
 
