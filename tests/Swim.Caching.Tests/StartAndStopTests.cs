@@ -89,6 +89,31 @@ public sealed class StartAndStopTests
     }
 
     [Fact]
+    public async Task An_instance_that_is_its_only_seed_does_not_fail_if_it_stops_before_it_has_founded()
+    {
+        var port = ClosedPortOf();
+        await using var only = new Instance(null, new() { Member = Configure });
+        await only.StartAsync(Deadline.Token);
+        await only.Cache.ChangeAsync("key");
+
+        Assert.Null(await Record.ExceptionAsync(() => only.StopAsync(Deadline.Token).Within("it stops")));
+
+        void Configure(SwimOptions member)
+        {
+            member.Bind = $"{port}";
+            member.Seeds.Add($"{port}");
+            member.JoinRetryMax = Deadline.Generous;
+            member.LeaveTimeout = TimeSpan.FromSeconds(1);
+        }
+
+        static EndPoint ClosedPortOf()
+        {
+            using var free = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+            return free.Client.LocalEndPoint!;
+        }
+    }
+
+    [Fact]
     public async Task A_start_that_fails_after_a_removal_keeps_its_own_error()
     {
         var service = new Instance(null, new() { Member = Configure });

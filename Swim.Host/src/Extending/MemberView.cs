@@ -60,6 +60,9 @@ internal sealed record MemberView(MemberPhase Phase, SwimSnapshot<NodeIdentity>?
 
     public KnownSeeds Seeds { get; init; } = KnownSeeds.None;
 
+    /// <summary>Whether the member has met nobody, and has found that no other process runs at its seeds.</summary>
+    public bool SeemsOnlyInstance { get; init; }
+
     /// <summary>Whether the member can exchange direct messages. The packets of foca carry none.</summary>
     public bool HasChannels { get; init; }
 

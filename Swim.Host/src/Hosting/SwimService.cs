@@ -191,7 +191,7 @@ internal sealed partial class SwimService(
             // The application's callbacks, and a start that awaits a call, come before the member's own stop.
             services
                 .GetService<IHostApplicationLifetime>()
-                ?.ApplicationStopping.Register(Running.Stop.RefuseWaitingCalls);
+                ?.ApplicationStopping.Register(Running.Stop.CancelWaitingCalls);
         }
         catch (Exception exception)
         {

@@ -15,6 +15,7 @@ internal sealed class CallGate(HostedMember member, Func<Permit> permit) : Featu
     // Only the loop removes calls. One that has ended on another thread stays until it is the first.
     private readonly ConcurrentQueue<HeldCall> _held = [];
     private bool _isStopping;
+    private bool _isCancelling;
     private bool _isStopped;
 
     /// <summary>Whether a call may go ahead at once. Any thread may read it.</summary>
@@ -65,6 +66,9 @@ internal sealed class CallGate(HostedMember member, Func<Permit> permit) : Featu
     /// <summary>Makes calls fail instead of waiting, because the application's stop may wait for them. The loop calls it.</summary>
     public void BeginStop() => (_isStopping, DueAt) = (true, 0);
 
+    /// <summary>Cancels calls instead of failing them, because a background service that fails makes an orderly stop look like a crash. The loop calls it.</summary>
+    public void BeginApplicationStop() => (_isCancelling, _isStopping, DueAt) = (true, true, 0);
+
     public override void LifeChanged(Life before, Life after) => DueAt = _held.IsEmpty ? DueAt : 0;
 
     public override void Tick()
@@ -86,7 +90,12 @@ internal sealed class CallGate(HostedMember member, Func<Permit> permit) : Featu
             var reason = isEnding
                 ? "this member stops or has left, and was never admitted to a cluster"
                 : "this member was not admitted to a cluster within two minutes";
-            call.End(life.IsAdmitted ? null : Refusal(reason, permit()));
+            var refusal = life.IsAdmitted ? null : Refusal(reason, permit());
+            call.End(
+                _isCancelling && refusal is not null
+                    ? new OperationCanceledException(refusal.Message)
+                    : refusal
+            );
             _held.TryDequeue(out _);
         }
     }

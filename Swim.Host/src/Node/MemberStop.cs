@@ -34,7 +34,10 @@ internal sealed class MemberStop(
     private StopTimes Times => new(member.Options.LeaveTimeout);
 
     /// <summary>R17.13: fails the application's calls that wait for admission, now or later, so that they hold up no stop. Any thread may call it.</summary>
-    public void RefuseWaitingCalls() => member.Post(member.Parts.Calls.BeginStop);
+    private void RefuseWaitingCalls() => member.Post(member.Parts.Calls.BeginStop);
+
+    /// <inheritdoc cref="CallGate.BeginApplicationStop"/>
+    public void CancelWaitingCalls() => member.Post(member.Parts.Calls.BeginApplicationStop);
 
     /// <param name="limit">Is cancelled when the host's time is up.</param>
     public async Task BeginAsync(IStoppingHost host, CancellationToken limit)

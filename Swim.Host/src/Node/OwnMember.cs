@@ -32,6 +32,9 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
             RecentLeaves = parts.Handovers.RecentLeaves.Identities,
             AwaitsSync = parts.Handovers.Joining.AwaitsSync,
             Seeds = Member.Seeds.Known,
+            SeemsOnlyInstance =
+                snapshot.Members.Count == 0
+                && Member.Seeds is { WasOnlySeed: true } or { WereAllClosed: true } or { HasSources: false },
             HasChannels = Options.HasMessages,
             IsStandalone = Options.IsStandalone,
             HasSyncs = Options.Config.Syncs,

@@ -84,7 +84,7 @@ public sealed class WaitingCallTests : NodeTests
     }
 
     [Fact]
-    public async Task R17_13_Calls_fail_as_soon_as_the_application_begins_to_stop()
+    public async Task R17_13_Calls_are_cancelled_as_soon_as_the_application_begins_to_stop()
     {
         await using var host = await TestHost
             .Create((ISwimBuilder swim) => swim.Configure(options => options.Seeds.Add($"{Peer.EndPoint}")))
@@ -93,7 +93,11 @@ public sealed class WaitingCallTests : NodeTests
 
         host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 
-        await RefusalsAsync(calls);
+        foreach (var call in calls)
+        {
+            var error = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
+            Assert.Contains("never admitted", error.Message);
+        }
     }
 
     private SwimNodeOptions Waiting => TestCluster.Options with { Seeds = [Peer.Seed] };

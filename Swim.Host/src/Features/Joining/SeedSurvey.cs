@@ -40,7 +40,8 @@ internal sealed class SeedSurvey(HostedMember member, long time)
 
     /// <summary>
     /// Returns the lists by which the group may found a cluster: the configured seeds, and those together with the members file. The file can thus stand in for
-    /// seeds that are gone, while its outdated addresses hold up no member that has other seeds.
+    /// seeds that are gone, while its outdated addresses hold up no member that has other seeds. The default file does not, because nobody has chosen
+    /// its members as seeds.
     /// </summary>
     public SeedCensus[] Count()
     {
@@ -50,7 +51,8 @@ internal sealed class SeedSurvey(HostedMember member, long time)
         );
 
         return !Lookups.HasConfiguredOthers ? [CensusOf(all, listsSelf: true)]
-            : all.Length == configured.Length ? [CensusOf(configured, Seeds.ListsSelf)]
+            : all.Length == configured.Length || member.Options.HasDefaultMembersPath
+                ? [CensusOf(configured, Seeds.ListsSelf)]
             : [CensusOf(configured, Seeds.ListsSelf), CensusOf(all, Seeds.ListsSelf)];
     }
 

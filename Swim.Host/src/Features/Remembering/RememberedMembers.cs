@@ -21,6 +21,9 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
 
     private bool IsAdmitted => member.Life.Now.Admission == Admission.Admitted;
 
+    /// <summary>Whether what the file says of the last run is this member's to change.</summary>
+    private bool OwnsFile => IsAdmitted || member.Seeds.Former is not null;
+
     public override void LifeChanged(Life before, Life after) =>
         DueAt = after.Admission == Admission.Admitted && before.Admission != after.Admission ? 0 : DueAt;
 
@@ -64,8 +67,8 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
 
     private void Save()
     {
-        // A start with a wrong key or name must not replace what a correct start will need.
-        if (member.Options.HasDefaultMembersPath && !IsAdmitted && member.Seeds.Former is null)
+        // A start with a wrong key or name must not replace what a correct start will need. A chosen file still gets the generation.
+        if (member.Options.HasDefaultMembersPath && !OwnsFile)
         {
             return;
         }
@@ -79,7 +82,7 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
                     member.Guard.Credentials.Keys.Accepted
                 )
                 : saved?.Setups ?? [],
-            Leavers = [.. _leavers],
+            Leavers = OwnsFile ? [.. _leavers] : saved?.Leavers ?? [],
         };
 
         var hasChanged = saved is null || !file.Lines.SequenceEqual(saved.Lines);
@@ -100,7 +103,7 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
     {
         var remaining = before
             .Union(_returned)
-            .Where(endPoint => !IsGone(NodeIdentity.Unknown(endPoint)))
+            .Where(endPoint => MayRun(NodeIdentity.Unknown(endPoint)))
             .ToList();
 
         if (!IsAdmitted || member.Snapshot.Members.Count == 0)
@@ -123,6 +126,18 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
         ];
     }
 
+    /// <summary>A chosen file also keeps the members that have crashed, because it may be the only way to find them when they are back.</summary>
+    private bool MayRun(NodeIdentity address) =>
+        !IsGone(address)
+        && !(
+            member.Options.HasDefaultMembersPath
+            && member.Snapshot.TryGetMember(address, out var known)
+            && (
+                member.Judge.Table.Lost.Contains(known.Identity)
+                || member.Judge.Table.Silences.GetValueOrDefault(known.Identity) is { IsPortClosed: true }
+            )
+        );
+
     private bool IsGone(NodeIdentity address) =>
         (member.Snapshot.TryGetMember(address, out var known) && known.HasLeft)
         || MemberRemovals.IsRemovedAt(member.Snapshot, address);
@@ -144,7 +159,7 @@ internal sealed class RememberedMembers(HostedMember member, string path, Member
         (saved, _isSaving, _hasFailed) = (fault is null ? file : saved, false, fault is not null);
 
         // The stop, or the return of a leaver, may have come while an earlier state was written.
-        if (fault is null && (member.IsStopped || !file.Leavers.All(_leavers.Contains)))
+        if (fault is null && (member.IsStopped || (OwnsFile && !file.Leavers.All(_leavers.Contains))))
         {
             Save();
         }

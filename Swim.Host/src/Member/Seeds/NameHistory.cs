@@ -11,7 +11,11 @@ internal sealed class NameHistory
     /// <summary>How long an address counts after the last answer that had it, and how long a name must be denied to count as missing.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
 
+    // Limits the addresses that were ever listed. At the limit the outdated addresses are forgotten.
+    private const int MaxSeen = 4096;
+
     private readonly Dictionary<IPEndPoint, long> _listedAt = [];
+    private readonly HashSet<IPEndPoint> _seen = [];
     private long? _deniedSince;
 
     public ResolvedSeed Latest { get; private set; } = new([], []);
@@ -19,7 +23,7 @@ internal sealed class NameHistory
     /// <summary>The addresses of all answers within <see cref="Memory"/> before the latest answer.</summary>
     public IReadOnlyCollection<IPEndPoint> Recent => _listedAt.Keys;
 
-    /// <summary>Whether the latest answer has added an address to <see cref="Recent"/>.</summary>
+    /// <summary>Whether the latest answer has an address that no earlier answer had.</summary>
     public bool IsGrowing { get; private set; }
 
     /// <summary>Whether the name will have been denied for <see cref="Memory"/> at that time, unless an answer changes that.</summary>
@@ -27,8 +31,14 @@ internal sealed class NameHistory
 
     public void Note(ResolvedSeed answer, long now)
     {
+        if (_seen.Count > MaxSeen)
+        {
+            _seen.IntersectWith(Recent);
+        }
+
         Latest = answer;
-        IsGrowing = !answer.EndPoints.All(_listedAt.ContainsKey);
+        IsGrowing = !_seen.IsSupersetOf(answer.EndPoints);
+        _seen.UnionWith(answer.EndPoints);
         _deniedSince = answer.Unresolved.Any(name => name.IsMissing) ? _deniedSince ?? now : null;
 
         foreach (var endPoint in answer.EndPoints)

@@ -182,6 +182,16 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         member.Options.SeedProviders.ToList().ForEach(Read);
     }
 
+    /// <summary>R22.17: only a complete answer that lacks an instance says anything about a running cluster. Null stands for all seeds.</summary>
+    private bool IsFresh(SeedAddress? seed) =>
+        _outdated.Count == 0
+        && (
+            seed is null
+                ? _names.Keys.All(IsFresh)
+                : !_names.TryGetValue(seed, out var name)
+                    || (name.Latest.Unresolved is [] && !IsLocalView(seed))
+        );
+
     private static bool IsLocalView(SeedAddress name) =>
         name.Host.StartsWith(LocalViewPrefix, StringComparison.OrdinalIgnoreCase);
 
@@ -292,10 +302,11 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 
         if (!IsWaiting)
         {
-            // R22.17: only a complete answer that lacks an instance says anything about a running cluster.
-            var listed = Configured.SelectMany(LatestOf).Select(NodeIdentity.Unknown).ToHashSet();
-            var isFresh = _outdated.Count == 0 && !UnresolvedNames.Any() && !_names.Keys.Any(IsLocalView);
-            Listing.Note(listed, isFresh);
+            var listed =
+                from seed in Configured
+                from endPoint in LatestOf(seed)
+                select (Address: NodeIdentity.Unknown(endPoint), Seed: seed);
+            Listing.Note(listed.DistinctBy(one => one.Address).ToDictionary(), IsFresh);
         }
 
         Answered?.Invoke(isNew);

@@ -102,7 +102,8 @@ internal sealed class RemovalSender(IExtensionEffects effects, TrustedMemory mem
 
     /// <summary>The other instances clear their memories if a sender that they know vanishes. Only the removals of a sender that they never met are lost.</summary>
     private string? FindLoss() =>
-        effects.Member.View.Permit.MayServe && (_isReady || !HasUnsent)
+        effects.Member.View is var view
+        && (view.SeemsOnlyInstance || (view.Permit.MayServe && (_isReady || !HasUnsent)))
             ? null
             : $"The removals from {effects.Topic.Name} have not reached the other instances, which may keep serving the old values.";
 

@@ -65,6 +65,33 @@ public sealed class NameServerTests : SeededService
     }
 
     [Fact]
+    public void R17_12_A_large_service_founds_its_cluster_although_each_answer_is_a_small_sample()
+    {
+        var all = Plan(20, "one name");
+        Cluster.Resolver.SampleSize = 3;
+        Array.ForEach(all, one => one.Start());
+
+        Cluster.Within(120, () => HasHolder);
+    }
+
+    [Fact]
+    public void R22_17_A_name_without_instances_hides_no_loss_at_another_name()
+    {
+        var all = Plan(2, "one name");
+        Array.ForEach(all, one =>
+            one.Options = one.Options with { Seeds = [.. one.Options.Seeds, SeedAddress.Parse("worker")] }
+        );
+        Array.ForEach(all, one => one.Start());
+        Cluster.Within(StartSeconds, () => HasHolder);
+        Cluster.Run(10);
+        var holder = Job.Runners.Single();
+        Lose(holder);
+        Unlist(holder);
+
+        Cluster.Within(EvidenceSeconds, () => HasHolder);
+    }
+
+    [Fact]
     public void R22_17_A_name_that_is_denied_frees_no_job()
     {
         var all = Run(2, "a name for each");

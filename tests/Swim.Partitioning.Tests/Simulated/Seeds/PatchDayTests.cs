@@ -86,6 +86,47 @@ public sealed class PatchDayTests : SeededService
     }
 
     [Fact]
+    public void R17_12_Members_that_are_no_seeds_do_not_outvote_the_seed_by_their_default_files()
+    {
+        var all = RunWithDisks(3, "the first address").OrderBy(one => one.Number).ToArray();
+        Array.ForEach(all[1..], one => one.Crash());
+        Cluster.Split(all[1..]);
+        Array.ForEach(all[1..], one => one.Start());
+        Cluster.Run(LongSeconds);
+
+        Assert.All(all[1..], one => Assert.False(one.Parts.Permit.MayFoundLease));
+    }
+
+    [Fact]
+    public void R17_12_The_only_seed_does_not_wait_for_a_peer_that_it_has_seen_crash()
+    {
+        var all = RunWithDisks(2, "the first address").OrderBy(one => one.Number).ToArray();
+        all[1].Crash();
+        Cluster.Run(10);
+        all[1].IsUnplugged = true;
+        Restart(all[0]);
+
+        Cluster.Within(StartSeconds, () => HasHolder);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void R17_12_A_start_with_a_wrong_key_leaves_the_file_for_the_corrected_start(bool isDefault)
+    {
+        var all = RunWithDisks(2, "addresses");
+        var options = all[0].Options with { HasDefaultMembersPath = isDefault };
+        ShutDown(all[1]);
+        all[0].Options = Changed(options, "key");
+        Restart(all[0]);
+        Cluster.Run(20);
+
+        all[0].Options = options;
+        Restart(all[0]);
+        Cluster.Within(StartSeconds, () => HasHolder);
+    }
+
+    [Fact]
     public void R17_12_New_instances_do_not_outnumber_the_peers_that_the_only_seed_remembers()
     {
         var seed = RunWithDisks(3, "the first address").MinBy(one => one.Number)!;

@@ -116,6 +116,7 @@ public abstract class SeededService : LeasedCluster
             Seeds = [.. seeds.Select(SeedAddress.Parse)],
             SeedProviders = _form == "a table" ? [_table] : [],
             MembersPath = HasMembersFiles ? "members" : null,
+            HasDefaultMembersPath = HasMembersFiles,
         };
     }
 
