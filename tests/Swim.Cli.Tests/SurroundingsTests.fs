@@ -10,7 +10,7 @@ open Expecto
 open Swim.Cli.Tests.SwimProcess
 
 let private urlOf (agent: Run) : string =
-    agent.Until("its dashboard", _.Contains(" dashboard ")).Split ' ' |> Array.last
+    agent.Until("its dashboard", _.Contains(" dashboard ")).Split ' ' |> Array.item 2
 
 let private all: Test list =
     [
