@@ -230,7 +230,17 @@ let private whyRefused (step: LeaseContext<'Id>) (poll: Round<'Id>) : Verdict<'I
 
         let askingSince = if isFirst then step.Pace.UnansweredSince else step.Pace.FreeSince
 
-        if askingSince.IsSome && not (step.HasLasted(askingSince, 3L * PollPeriod)) then
+        // A voter that still answers probes is probably only slow, as on a machine where all instances start at once.
+        let areOnlySlow =
+            not isUnheard
+            && running.Length + unmet.Length = 0
+            && silent
+               |> List.forall (fun voter ->
+                   step.Is(Facts.Active, voter) && not (step.Is(Facts.Suspected, voter)))
+
+        let patience = if areOnlySlow then 30L * PollPeriod else 3L * PollPeriod
+
+        if askingSince.IsSome && not (step.HasLasted(askingSince, patience)) then
             Some Verdict.Asking
         elif running.Length > 0 then
             Some(Verdict.VotersCutOff(List.ofArray running))

@@ -35,6 +35,26 @@ public sealed class LeaseTests
         Assert.Null(first.Hint(SwimHintKind.JobWaits));
     }
 
+    [Theory]
+    [InlineData(25, false)]
+    [InlineData(60, true)]
+    public void Voters_that_answer_probes_get_half_a_minute_for_their_first_messages(
+        double seconds,
+        bool isReported
+    )
+    {
+        _cluster.NeedTcp();
+        var all = _cluster.Form(3, prepare: one => (one.Job, one.RejectsTcp) = (_job, true));
+        var hasHint = false;
+        _cluster.Happened = () => hasHint |= all[0].Hint(SwimHintKind.JobWaits) is not null;
+        _cluster.Run(seconds - _cluster.Seconds);
+        Assert.Empty(_job.History);
+
+        Array.ForEach(all, one => one.RejectsTcp = false);
+        _cluster.Within(60, () => _job.Runners is [_]);
+        Assert.Equal(isReported, hasHint);
+    }
+
     [Theory, MemberData(nameof(Sizes))]
     [Trait("Tier", "Slow")]
     public void At_an_orderly_stop_the_youngest_takes_over_when_the_run_has_ended(int size)
