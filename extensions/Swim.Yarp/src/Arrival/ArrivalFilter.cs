@@ -37,9 +37,9 @@ internal sealed class ArrivalFilter(
         app => next(app.Use(following => context => HandleAsync(context, following)));
 
     private Task HandleAsync(HttpContext context, RequestDelegate next) =>
-        context.Request.Headers.Remove(Hop.HeaderName, out var header)
-            ? HandleHopAsync(context, next, Hop.Parse($"{header}"))
-            : HandleClientAsync(context, next);
+        !context.Request.Headers.Remove(Hop.HeaderName, out var header) ? HandleClientAsync(context, next)
+        : header == Hop.CheckupValue ? Hop.RefuseAsync(context.Response, null, Refusal.Ticket)
+        : HandleHopAsync(context, next, Hop.Parse($"{header}"));
 
     private async Task HandleHopAsync(HttpContext context, RequestDelegate next, Hop? hop)
     {

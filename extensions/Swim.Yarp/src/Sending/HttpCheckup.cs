@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Host;
@@ -6,13 +6,13 @@ using Swim.Host;
 namespace Swim.Yarp;
 
 /// <summary>
-/// Tests for <c>swim doctor</c> whether this instance can connect to the HTTP ports of the other instances of its application. A firewall that opens only
-/// the port of the member breaks forwarding, while the cluster looks healthy. The test sends no request, so the application does not see it.
+/// Tests for <c>swim doctor</c> whether this instance reaches the HTTP ports of the other instances of its application. A firewall that opens only
+/// the port of the member breaks forwarding, while the cluster looks healthy. Swim answers the test's request before any middleware, so the application does not see it.
 /// </summary>
 internal sealed class HttpCheckup(IMemberContext member, OwnerDirectory owners, HopClient client)
 {
     // Together with the wait for a ticket, this stays within the time that the doctor waits.
-    private static readonly TimeSpan ConnectTimeout = Checkup.Duration;
+    private static readonly TimeSpan AnswerTimeout = Checkup.Duration;
 
     /// <summary>Handles the call of the doctor.</summary>
     public static async ValueTask AnswerAsync(
@@ -28,20 +28,30 @@ internal sealed class HttpCheckup(IMemberContext member, OwnerDirectory owners, 
         call.Reply(report.Encode());
     }
 
-    private static async Task<bool> ConnectsAsync(string address, CancellationToken stop)
+    /// <summary>
+    /// A sidecar accepts a connection to any port, so only the instance's own answer counts. With TLS the connection is enough, because a handshake
+    /// needs the site's name, which only a client's request has.
+    /// </summary>
+    private static async Task<bool> ReachesAsync(string address, CancellationToken stop)
     {
-        var uri = new Uri(address);
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        timeout.CancelAfter(ConnectTimeout);
+        using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        using var http = new HttpClient(handler) { Timeout = AnswerTimeout };
+        using var request = new HttpRequestMessage(HttpMethod.Head, address);
+        request.Headers.Add(Hop.HeaderName, Hop.CheckupValue);
 
         try
         {
-            await socket.ConnectAsync(uri.IdnHost, uri.Port, timeout.Token).ConfigureAwait(false);
-            return true;
+            // A port that speaks only HTTP/2 answers with 400.
+            using var response = await http.SendAsync(request, stop).ConfigureAwait(false);
+            return response.StatusCode is HttpStatusCode.MisdirectedRequest or HttpStatusCode.BadRequest;
         }
-        catch (Exception exception)
-            when (exception is SocketException or OperationCanceledException && !stop.IsCancellationRequested)
+        catch (HttpRequestException exception)
+        {
+            return request.RequestUri!.Scheme == Uri.UriSchemeHttps
+                && exception.HttpRequestError
+                    is not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             return false;
         }
@@ -93,7 +103,7 @@ internal sealed class HttpCheckup(IMemberContext member, OwnerDirectory owners, 
             return null;
         }
 
-        var areOpen = await Task.WhenAll(addresses.Select(address => ConnectsAsync(address, stop)))
+        var areOpen = await Task.WhenAll(addresses.Select(address => ReachesAsync(address, stop)))
             .ConfigureAwait(false);
         return new(peer, [.. addresses.Where((_, index) => !areOpen[index])], areOpen.Contains(true));
     }

@@ -29,6 +29,9 @@ internal sealed record Hop(long Ticket, string Scheme, IPEndPoint? Client, strin
 {
     public const string HeaderName = "Swim-Hop";
 
+    /// <summary>The value with which the doctor tests an instance's port. The request is refused like any unsigned hop, but is neither logged nor counted.</summary>
+    public const string CheckupValue = "checkup";
+
     private const string RefusalHeaderName = "Swim-Refused";
     private const string KeyHeaderName = "Swim-Key";
     private const string NoClient = "-";
