@@ -233,12 +233,17 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
             _ when RecentAnswer is { } answer && answer.Member != member.Identity => NoAnswer(
                 $"A seed ({answer.Seed?.EndPoint.ToString() ?? SeedNames}) answers, but this member cannot reach it at {answer.Member.EndPoint}, which it advertises. Set Advertise at that seed to an address that all members reach, or open the way to that address."
             ),
-            _ when _seenFrom.Port != 0 => (SwimHintKind.WrongAddress, Trouble.WrongAddress(Unheard).Text),
+            _ when _seenFrom.Port != 0 => (
+                SwimHintKind.WrongAddress,
+                reach.ContainerAdvice is { } advice
+                    ? $"{Unheard}. {advice}"
+                    : Trouble.WrongAddress(Unheard).Text
+            ),
             _ when RecentAnswer is { } own && member.Seeds.HaveAllReturned => NoAnswer(
                 $"The seed {own.Seed?.EndPoint} leads back to this member, and no other member has answered ({SeedNames}). If others run, check that this member has their ClusterName and keys, and that they reach it at {member.Identity.EndPoint}."
             ),
             _ => NoAnswer(
-                $"No seed answers ({SeedNames}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {member.Identity.EndPoint}? If it does not, set Advertise."
+                $"No seed answers ({SeedNames}). Does a member run there, do firewalls let UDP through in both directions, and does it reach this member at {member.Identity.EndPoint}? {reach.ContainerAdvice ?? "If it does not, set Advertise."}"
             ),
         };
 

@@ -5,13 +5,7 @@ internal static class AdmissionText
 {
     private const int MaxNamed = 5;
 
-    /// <param name="misconfiguration">Why the member's own settings keep it from its seeds; null if they do not.</param>
-    public static string Of(
-        Admission admission,
-        SeedCensus census,
-        string? misconfiguration,
-        HostedMember member
-    )
+    public static string Of(Admission admission, SeedCensus census, SeedReach reach, HostedMember member)
     {
         var subject =
             admission == Admission.Waiting
@@ -29,11 +23,13 @@ internal static class AdmissionText
             : "If no other instance runs, turn LeasesWaitForSeeds off.";
 
         var worst = missing.Select(seed => seed.Standing).DefaultIfEmpty().Max();
+        var container =
+            worst == SeedStanding.Silent && reach.ContainerAdvice is { } advice ? $" {advice}" : "";
 
-        return misconfiguration is not null
+        return reach.Misconfiguration is { } misconfiguration
             ? $"{subject}. {misconfiguration}"
             : $"{subject}. A cluster may be running that it cannot join: {string.Join("; ", reasons)}. "
-                + $"{CureOf(worst, member.Seeds.Lookups.CanChange)} To join a member elsewhere, run: swim join ADDRESS. {alone}";
+                + $"{CureOf(worst, member.Seeds.Lookups.CanChange)}{container} To join a member elsewhere, run: swim join ADDRESS. {alone}";
     }
 
     /// <param name="canChange">Whether the seeds include a name or a provider.</param>

@@ -253,7 +253,7 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
 
         return endsByItself && reach.Misconfiguration is null
             ? null
-            : AdmissionText.Of(admission, lists[0], reach.Misconfiguration, member);
+            : AdmissionText.Of(admission, lists[0], reach, member);
     }
 
     private void Explain(string? obstacle)

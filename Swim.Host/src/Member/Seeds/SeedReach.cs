@@ -22,6 +22,12 @@ internal sealed class SeedReach(HostedMember member, IPEndPoint local) : Feature
     public string LoopbackAdvice =>
         $"this member listens at {local}, which reaches no other machine. Set Bind to :{local.Port} for all addresses of this one.";
 
+    /// <summary>A container's published port looks like a seed on loopback, but its member cannot answer to this machine's loopback. Null unless this member listens there.</summary>
+    public string? ContainerAdvice =>
+        IPAddress.IsLoopback(local.Address)
+            ? $"If a seed runs in a container, it cannot reach this member, which listens at {local}. Then set Bind to :{local.Port}."
+            : null;
+
     public static string NamesOf(IEnumerable<NodeIdentity> seeds) =>
         string.Join(", ", seeds.Take(5).Select(seed => seed.EndPoint));
 

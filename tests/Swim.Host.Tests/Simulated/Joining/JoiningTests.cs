@@ -247,6 +247,25 @@ public sealed class JoiningTests
         );
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", true)]
+    [InlineData("10.0.0.77", false)]
+    public void A_member_whose_seed_may_be_the_port_of_a_container_is_told_to_set_Bind_only_on_loopback(
+        string address,
+        bool isTold
+    )
+    {
+        var container = _cluster.Add();
+        (container.EndPoint, container.IsUnplugged) = (IPEndPoint.Parse($"{address}:7947"), true);
+        var one = _cluster.Add(null, container);
+        one.EndPoint = IPEndPoint.Parse($"{address}:7946");
+        one.Start();
+        _cluster.Run(60);
+
+        Assert.Equal(isTold, one.Hint(SwimHintKind.NoAnswer)!.Text.Contains("set Bind to :7946"));
+        Assert.Equal(isTold, one.Hint(SwimHintKind.NotAdmitted)!.Text.Contains("set Bind to :7946"));
+    }
+
     [Fact]
     public void A_provider_that_changes_all_the_time_holds_up_no_other_seed()
     {
