@@ -76,7 +76,7 @@ internal sealed class AssembledMember
             Admitter = new(Member, SeedReach, Contact),
             options.HasKeys ? null : new MergeWarning(Member),
             new ReverseJoin(Member),
-            JoinRequests = new(Member),
+            JoinRequests = new(Member, dialer),
             Removed = new(Member),
             Member.Networks.IsLimited ? new OutsiderHint(Member, Diagnosis.Hints) : null,
             options.Name is { } name ? new Namesakes(Member, name) : null,

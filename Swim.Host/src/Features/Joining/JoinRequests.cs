@@ -1,9 +1,10 @@
 namespace Swim.Host;
 
 /// <summary>
-/// Joins through seeds that an operator names while the member runs. Each seed is asked until it answers or the request times out, and is then forgotten.
+/// Joins through seeds that an operator names while the member runs. They are looked up and asked like the configured seeds, until they answer or the
+/// request times out. They never count for admission.
 /// </summary>
-internal sealed class JoinRequests(HostedMember member) : Feature
+internal sealed class JoinRequests(HostedMember member, SeedDialer dialer) : Feature
 {
     public const int MaxSeeds = 64;
 
@@ -13,8 +14,7 @@ internal sealed class JoinRequests(HostedMember member) : Feature
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(500);
 
     private readonly List<Request> _requests = [];
-
-    private IEnumerable<Attempt> Attempts => _requests.SelectMany(request => request.Attempts);
+    private long _askAt;
 
     /// <exception cref="InvalidOperationException">The member has left, or too many requests are under way.</exception>
     public void Begin(
@@ -37,192 +37,123 @@ internal sealed class JoinRequests(HostedMember member) : Feature
             );
         }
 
-        var request = new Request(
-            [.. seeds.Select(seed => new Attempt(seed))],
-            member.Clock.After(timeout),
-            ended
-        );
+        var request = new Request(seeds, member.Clock.Now, member.Clock.After(timeout), ended);
         _requests.Add(request);
-        request.Attempts.ForEach(Resolve);
         DueAt = 0;
-    }
 
-    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
-    {
-        if (_requests.Count > 0 && occurred.Kind == SwimEventKind.MemberUp)
+        foreach (var seed in seeds)
         {
-            DueAt = 0;
+            member.Seeds.Lookups.LookUp(seed, found => (request.Found[seed], _askAt, DueAt) = (found, 0, 0));
         }
     }
 
-    public override void Arrived(NodeIdentity source, SwimError refusal)
-    {
-        if (refusal == SwimError.ForeignCluster)
-        {
-            NoteRefusal(source, "belongs to a cluster with another name (ClusterName)");
-        }
-    }
+    public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot) =>
+        ReviewIf(occurred.Kind == SwimEventKind.MemberUp);
 
-    public override void Noticed(Finding finding)
-    {
-        if (
-            finding is Finding.Notice
-            {
-                Content.Reason: SwimError.NotEncrypted or SwimError.UnknownKey
-            } notice
-        )
-        {
-            NoteRefusal(notice.Source, "refuses this member, because the two do not have the same keys");
-        }
-        else if (finding is Finding.SeedAnswered { Seed: { } seed } answer)
-        {
-            foreach (var attempt in Attempts.Where(one => one.Addresses?.Contains(seed) == true))
-            {
-                attempt.Refusal =
-                    answer.Member == member.Identity
-                        ? $"{attempt.Seed} leads to this member itself."
-                        : $"{attempt.Seed} answers, but cannot be reached at {answer.Member.EndPoint}, which it advertises.";
-                DueAt = 0;
-            }
-        }
-    }
+    public override void Arrived(NodeIdentity source, SwimError refusal) =>
+        ReviewIf(refusal != SwimError.None);
+
+    public override void Noticed(Finding finding) => ReviewIf(finding is Finding.Notice);
 
     public override void Tick()
     {
-        foreach (var request in _requests.ToList())
+        _requests.FindAll(IsOver).ForEach(End);
+
+        if (_requests.Count > 0 && member.Clock.Now >= _askAt)
         {
-            var open = request.Attempts.FindAll(attempt =>
-                attempt.Failure is null && MembersAt(attempt).Count == 0
-            );
-
-            if (open.Count == 0 || member.Clock.Now >= request.EndsAt || member.IsDefunct)
-            {
-                End(request);
-                continue;
-            }
-
-            open.ForEach(AskIfDue);
-            DueAt = Math.Min(DueAt, Math.Min(request.EndsAt, member.Clock.After(RetryPeriod)));
+            _askAt = member.Clock.After(RetryPeriod);
+            dialer.Ask([.. _requests.SelectMany(OpenSeedsOf).SelectMany(AddressesOf).Distinct()]);
         }
+
+        DueAt = _requests.Count == 0 ? DueAt : Math.Min(_askAt, _requests.Min(request => request.EndsAt));
     }
 
     public override void Stop() => _requests.ToList().ForEach(End);
 
-    private void Resolve(Attempt attempt)
-    {
-        if (attempt.Seed.Literal is { } literal)
-        {
-            OnResolved(attempt, new([literal], []));
-        }
-        else
-        {
-            member.Begin(new LookUp(attempt.Seed, member.Identity.EndPoint.AddressFamily), (found, fault) =>
-                OnResolved(attempt, found ?? ResolvedSeed.Failed(attempt.Seed, fault!))
-            );
-        }
-    }
+    private void ReviewIf(bool hasNews) => DueAt = hasNews && _requests.Count > 0 ? 0 : DueAt;
 
-    private void OnResolved(Attempt attempt, ResolvedSeed found)
-    {
-        var others = found
-            .EndPoints.Select(NodeIdentity.Unknown)
-            .Where(one => !one.HasSameAddress(member.Identity))
-            .ToList();
-        attempt.Addresses = [.. others.Where(member.Networks.Allows).Take(MaxAddressesOfSeed)];
-        attempt.Failure =
-            others.Count == 0 && found.Unresolved is [var first, ..]
-                ? $"{first.Name} cannot be resolved. {first.Reason}"
-            : others.Count == 0 ? $"{attempt.Seed} is this member itself."
-            : attempt.Addresses.Count == 0 ? $"{attempt.Seed} is outside AllowedNetworks ({member.Networks})."
-            : null;
-        DueAt = 0;
-    }
+    private bool IsOver(Request request) =>
+        !OpenSeedsOf(request).Any() || member.Clock.Now >= request.EndsAt || member.IsDefunct;
 
-    private void AskIfDue(Attempt attempt)
-    {
-        if (attempt.Addresses is null || member.Clock.Now < attempt.AskAt)
-        {
-            return;
-        }
+    /// <summary>Returns the lookup of each seed that may still answer; null for a seed whose lookup has not ended.</summary>
+    private IEnumerable<ResolvedSeed?> OpenSeedsOf(Request request) =>
+        from seed in request.Seeds
+        let found = request.Found.GetValueOrDefault(seed)
+        where MembersAt(found) is [] && FailureOf(seed, request) is null
+        select found;
 
-        try
-        {
-            attempt.Addresses.ForEach(address => member.Instance.Announce(address, member.Runtime));
-
-            // R16.8: the first datagrams got no answer, so datagrams may not get through.
-            if (attempt.AskAt > 0 && member.CanDoWithoutDatagrams)
-            {
-                attempt.Addresses.ForEach(member.AnnounceOverStream);
-            }
-        }
-        catch (SwimException exception)
-        {
-            attempt.Failure = $"{attempt.Seed} cannot be asked. {exception.Message}";
-        }
-
-        attempt.AskAt = member.Clock.After(RetryPeriod);
-    }
-
-    /// <summary>
-    /// Records that an address has refused this member. Only a seed with a single address fails at once, because another address may still answer.
-    /// </summary>
-    private void NoteRefusal(NodeIdentity source, string reason)
-    {
-        foreach (var attempt in Attempts.Where(one => one.Addresses?.Exists(source.HasSameAddress) == true))
-        {
-            attempt.Refusal = $"{source.EndPoint} {reason}.";
-            attempt.Failure = attempt.Addresses!.Count == 1 ? attempt.Refusal : null;
-            DueAt = 0;
-        }
-    }
-
-    private List<NodeIdentity> MembersAt(Attempt attempt) =>
+    private List<NodeIdentity> OthersOf(ResolvedSeed? found) =>
         [
-            .. (attempt.Addresses ?? [])
+            .. (found?.EndPoints ?? [])
+                .Select(NodeIdentity.Unknown)
+                .Where(one => !one.HasSameAddress(member.Identity)),
+        ];
+
+    private List<NodeIdentity> AddressesOf(ResolvedSeed? found) =>
+        [.. OthersOf(found).Where(member.Networks.Allows).Take(MaxAddressesOfSeed)];
+
+    private List<NodeIdentity> MembersAt(ResolvedSeed? found) =>
+        [
+            .. AddressesOf(found)
                 .Select(member.Seeds.MemberAt)
                 .Where(record => record?.IsActive == true)
                 .Select(record => record!.Value.Identity)
                 .Distinct(),
         ];
 
+    /// <summary>Returns why a seed is not asked any more. Only a seed with a single address fails at a refusal, because another address may still answer.</summary>
+    private string? FailureOf(SeedAddress seed, Request request) =>
+        request.Found.GetValueOrDefault(seed) switch
+        {
+            null => null,
+            { Unresolved: [var first, ..] } found when OthersOf(found) is [] =>
+                $"{first.Name} cannot be resolved. {first.Reason}",
+            var found when OthersOf(found) is [] => $"{seed} is this member itself.",
+            var found => AddressesOf(found) switch
+            {
+                [] => $"{seed} is outside AllowedNetworks ({member.Networks}).",
+                [var only] => RefusalAt(only, request),
+                _ => null,
+            },
+        };
+
+    private string? RefusalAt(NodeIdentity address, Request request) =>
+        member.Seeds.EntryOf(address)?.Refusal is not var (reason, at) || at < request.BeganAt ? null
+        : reason == SwimError.ForeignCluster
+            ? $"{address.EndPoint} belongs to a cluster with another name (ClusterName)."
+        : $"{address.EndPoint} refuses this member, because the two do not have the same keys.";
+
+    private string? ReferralAt(NodeIdentity address, SeedAddress seed) =>
+        member.Seeds.EntryOf(address)?.Reached is not { } reached ? null
+        : reached.HasSameAddress(member.Identity) ? $"{seed} leads to this member itself."
+        : $"{seed} answers, but cannot be reached at {reached.EndPoint}, which it advertises.";
+
     private void End(Request request)
     {
         _requests.Remove(request);
-        request.Ended(request.Attempts.ConvertAll(ResultOf));
+        request.Ended([.. request.Seeds.Select(seed => ResultOf(seed, request))]);
     }
 
-    private JoinResult ResultOf(Attempt attempt)
+    private JoinResult ResultOf(SeedAddress seed, Request request)
     {
-        var members = MembersAt(attempt);
-        var silence = attempt.Addresses is null
-            ? $"{attempt.Seed} was not resolved in time."
-            : $"{attempt.Seed} does not answer. Check that a member listens at that address, and that it can reach this one at {member.Identity.EndPoint}.";
-        return new JoinResult(
-            attempt.Seed,
-            members,
-            members.Count > 0 ? null : attempt.Failure ?? attempt.Refusal ?? silence
-        );
+        var found = request.Found.GetValueOrDefault(seed);
+        var members = MembersAt(found);
+        var silence = found is null
+            ? $"{seed} was not resolved in time."
+            : $"{seed} does not answer. Check that a member listens at that address, and that it can reach this one at {member.Identity.EndPoint}.";
+        var answer = AddressesOf(found)
+            .Select(address => RefusalAt(address, request) ?? ReferralAt(address, seed))
+            .FirstOrDefault(text => text is not null);
+        return new(seed, members, members is [] ? FailureOf(seed, request) ?? answer ?? silence : null);
     }
 
     private sealed record Request(
-        List<Attempt> Attempts,
+        IReadOnlyList<SeedAddress> Seeds,
+        long BeganAt,
         long EndsAt,
         Action<IReadOnlyList<JoinResult>> Ended
-    );
-
-    private sealed class Attempt(SeedAddress seed)
+    )
     {
-        public SeedAddress Seed => seed;
-
-        /// <summary>The addresses of the seed; null until its name is resolved.</summary>
-        public List<NodeIdentity>? Addresses { get; set; }
-
-        public long AskAt { get; set; }
-
-        /// <summary>Why one of the seed's addresses has not let this member in.</summary>
-        public string? Refusal { get; set; }
-
-        /// <summary>Why the seed is not asked any more.</summary>
-        public string? Failure { get; set; }
+        public Dictionary<SeedAddress, ResolvedSeed> Found { get; } = [];
     }
 }

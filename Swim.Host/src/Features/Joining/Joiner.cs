@@ -135,7 +135,8 @@ internal sealed class Joiner : Feature
 
         if (decision.Action == JoinAction.AskSeeds)
         {
-            Ask(seeds, snapshot);
+            _dialer.Ask(seeds);
+            Seeds.NoteAsked(isAlone: snapshot.ConnectionState == ConnectionState.Idle);
         }
         else if (decision.Action == JoinAction.AskMember)
         {
@@ -146,17 +147,5 @@ internal sealed class Joiner : Feature
         {
             Log.JoinRetry(_member.Logger, wait);
         }
-    }
-
-    private void Ask(NodeIdentity[] seeds, SwimSnapshot<NodeIdentity> snapshot)
-    {
-        foreach (var seed in seeds.Where(seed => !_member.IsActive(seed)))
-        {
-            Log.AskingSeed(_member.Logger, seed.EndPoint);
-            _member.Instance.Announce(seed, _member.Runtime);
-        }
-
-        _dialer.ExpectAnswers(seeds);
-        Seeds.NoteAsked(isAlone: snapshot.ConnectionState == ConnectionState.Idle);
     }
 }

@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>R16.8: asks seeds over streams if they do not answer datagrams.</summary>
+/// <summary>Asks seeds to let this member join: by datagram, and over a stream if a seed does not answer that (R16.8).</summary>
 internal sealed class SeedDialer(HostedMember member) : Feature
 {
     // A name may stand for more seeds than this member may have connections. They take turns.
@@ -18,9 +18,23 @@ internal sealed class SeedDialer(HostedMember member) : Feature
     private NodeIdentity[] _seeds = [];
     private int _turn;
 
-    /// <summary>These seeds were asked by datagram, but for the active members.</summary>
-    public void ExpectAnswers(NodeIdentity[] seeds)
+    /// <summary>Asks those of the seeds that are not active members.</summary>
+    public void Ask(NodeIdentity[] seeds)
     {
+        try
+        {
+            foreach (var seed in seeds.Where(seed => !member.IsActive(seed)))
+            {
+                Log.AskingSeed(member.Logger, seed.EndPoint);
+                member.Instance.Announce(seed, member.Runtime);
+            }
+        }
+        catch (SwimException exception)
+        {
+            Log.JoinFailed(member.Repeats, exception);
+            return;
+        }
+
         while (member.CanDoWithoutDatagrams && _silent.Count < Math.Min(seeds.Length, MaxAsked))
         {
             (_seeds, _turn) = (seeds, (_turn + 1) % seeds.Length);

@@ -67,7 +67,7 @@ internal sealed class Referrals(HostedMember member) : Feature
     {
         if (refusal is SwimError.ForeignCluster or SwimError.UnknownKey or SwimError.NotEncrypted)
         {
-            Seeds.NoteRefusal(source);
+            Seeds.NoteRefusal(source, refusal);
         }
     }
 

@@ -47,8 +47,8 @@ internal sealed class SeedEntry(NodeIdentity address)
             _ => SeedState.Direct,
         };
 
-    /// <summary>When a process at the address has last refused this member; null if none has, or the address has been found closed since.</summary>
-    public long? RefusedAt { get; set; }
+    /// <summary>Why and when a process at the address has last refused this member; null if none has, or the address has been found closed since.</summary>
+    public (SwimError Reason, long At)? Refusal { get; set; }
 
     /// <summary>Whether this member and another have met through the address, whichever of them has asked.</summary>
     public bool IsShared { get; set; }

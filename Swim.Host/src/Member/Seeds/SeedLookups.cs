@@ -52,7 +52,7 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     private readonly HashSet<ISeedProvider> _reading = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<ISeedProvider> _failed = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<SeedAddress, NameHistory> _names = [];
-    private readonly HashSet<Errand> _pending = [];
+    private readonly HashSet<SeedAddress> _pending = [];
 
     // The providers whose last answer was a failure.
     private readonly HashSet<ISeedProvider> _outdated = new(ReferenceEqualityComparer.Instance);
@@ -182,6 +182,25 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         member.Options.SeedProviders.ToList().ForEach(Read);
     }
 
+    /// <summary>Looks up one seed. The result for an IP address comes at once.</summary>
+    public void LookUp(SeedAddress seed, Action<ResolvedSeed> ended)
+    {
+        if (seed.Literal is { } literal)
+        {
+            ended(ResolvedSeed.Of(seed, [literal]));
+            return;
+        }
+
+        member.Begin(new LookUp(seed, member.Identity.EndPoint.AddressFamily), (found, fault) =>
+        {
+            found ??= ResolvedSeed.Failed(seed, fault!);
+
+            // If a name has addresses of both families, those that the member cannot ask are only further names of the same instances.
+            var usable = found.EndPoints.Where(CanSendTo).ToList();
+            ended(usable is [] ? found : found with { EndPoints = usable });
+        });
+    }
+
     /// <summary>R22.17: only a complete answer that lacks an instance says anything about a running cluster. Null stands for all seeds.</summary>
     private bool IsFresh(SeedAddress? seed) =>
         _outdated.Count == 0
@@ -265,27 +284,21 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
 
     private void Resolve(SeedAddress seed)
     {
-        var errand = new LookUp(seed, member.Identity.EndPoint.AddressFamily);
-
-        if (_pending.Contains(errand))
+        if (_pending.Contains(seed))
         {
             HistoryOf(seed).NoteOverdue(seed);
         }
         else if (seed.Literal is null)
         {
-            _pending.Add(errand);
-            member.Begin(errand, Ended);
+            _pending.Add(seed);
+            LookUp(seed, Ended);
         }
 
-        void Ended(ResolvedSeed? found, Exception? fault)
+        void Ended(ResolvedSeed found)
         {
-            _pending.Remove(errand);
+            _pending.Remove(seed);
             var before = EndPointsOf(seed).ToList();
-            found ??= ResolvedSeed.Failed(seed, fault!);
-
-            // If a name has addresses of both families, those that the member cannot ask are only further names of the same instances.
-            var usable = found.EndPoints.Where(CanSendTo).ToList();
-            HistoryOf(seed).Note(usable is [] ? found : found with { EndPoints = usable }, member.Clock.Now);
+            HistoryOf(seed).Note(found, member.Clock.Now);
 
             foreach (var (name, _, reason) in found.Unresolved)
             {

@@ -149,11 +149,11 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     }
 
     /// <summary>Notes that the process at an address has another key or cluster name.</summary>
-    public void NoteRefusal(NodeIdentity source)
+    public void NoteRefusal(NodeIdentity source, SwimError reason)
     {
         if (EntryOf(source) is { } seed)
         {
-            seed.RefusedAt = member.Clock.Now;
+            seed.Refusal = (reason, member.Clock.Now);
         }
         else
         {
@@ -163,7 +163,7 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
 
     /// <summary>R17.12: whether a seed refuses this member. A refusal that is no longer repeated becomes silence.</summary>
     public bool IsRefusing(NodeIdentity seed) =>
-        member.Clock.Now - EntryOf(seed)?.RefusedAt
+        member.Clock.Now - EntryOf(seed)?.Refusal?.At
         < Math.Max(Verdicts.RefusalLifetime.Ticks, RoundsOfRequest * member.Options.JoinRetryMax.Ticks);
 
     /// <summary>Notes that a request for an address has reached a member that advertises another address, or this member itself.</summary>
@@ -222,7 +222,7 @@ internal sealed class SeedStates(HostedMember member, SeedAddress[] given)
     {
         if (member.Judge.PortsOf(address) == SeedPorts.Closed)
         {
-            EntryOf(address)?.RefusedAt = null;
+            EntryOf(address)?.Refusal = null;
         }
 
         if (
