@@ -55,7 +55,7 @@ Call(m, other, sent) == [from |-> m, to |-> other, request |-> sent, lasted |-> 
 Renewals(s) == {Call(s.me, other, s.tenure.renewal) : other \in s.tenure.peers \ {s.me}}
 
 NewCalls(earlier, later) ==
-    UNION {{Call(later.me, other, ask.request) : other \in ask.to} : ask \in later.asks} \cup (Renewals(later) \ Renewals(earlier))
+    (UNION {{Call(later.me, other, ask.request) : other \in ask.to} : ask \in later.asks}) \cup (Renewals(later) \ Renewals(earlier))
 
 (* `Kept` gives the earlier calls that remain, from the member's reply. *)
 Take(m, view, input, op, given, Kept(_)) ==

@@ -33,7 +33,7 @@ Init ==
 (* A partition after a takeover is one after a renewal, which LeaseClocks covers. *)
 Split ==
     /\ cut = {} /\ holders = {}
-    /\ cut' \in SUBSET Running \ {{}, Running}
+    /\ cut' \in (SUBSET Running) \ {{}, Running}
     /\ cutAt' = now
     /\ UNCHANGED <<now, lost, holders>>
 
