@@ -10,9 +10,10 @@ EXTENDS FiniteSets, Naturals
 
 CONSTANTS
     Nodes,      \* the name of 1 sorts first
-    Forms,      \* of the seeds: "list" of all machines, "first" machine only, "names" with one for each instance, "sample" of one name's records
+    Forms,      \* of the seeds: "list" of all machines, IP address of the "first" machine, "names" with one for each instance, "sample" of one name's records
     Keys,       \* with which a process may start; the lowest is 1
     HasDisks,
+    HasDefaultFiles, \* or else files that the user has chosen
     Cluster,    \* the members that run together at the beginning
     Ends,       \* what an end leaves behind: a "stopped" process with closed ports, or a machine that is "off"
     MaxEnds,
@@ -30,14 +31,15 @@ VARIABLES
     file,       \* whether each one has been admitted, the peers that may be running, and the seeds that have left
     past,       \* the same as it has really happened, for the premises and the properties
     seen,       \* the addresses that the samples have lately shown to each one that waits
-    steady,     \* those whose latest lookup has added no address
+    known,      \* those that the samples have ever shown to it
+    steady,     \* those whose latest lookup had no address that was new to them
     refusals,   \* whom each one that waits has lately refused, or been refused by
     cut,        \* the machines on one side of the partition
     lies,       \* whether the name server may deny names that exist
     ends,       \* how many may still happen
     hasSecond   \* whether a cluster was founded beside another
 
-vars == <<form, process, key, group, admitted, serving, file, past, seen, steady, refusals, cut, lies, ends, hasSecond>>
+vars == <<form, process, key, group, admitted, serving, file, past, seen, known, steady, refusals, cut, lies, ends, hasSecond>>
 world == <<form, process, key, cut, lies, ends>>
 
 On(part) == part \in Safeguards
@@ -57,15 +59,19 @@ Init ==
     /\ admitted = Cluster /\ serving = {}
     /\ file = [n \in Nodes |-> IF n \in Cluster /\ HasDisks THEN [NoFile EXCEPT !.isFormer = TRUE, !.peers = Cluster \ {n}] ELSE NoFile]
     /\ past = file
-    /\ seen = [n \in Nodes |-> {}] /\ steady = {} /\ refusals = seen
+    /\ seen = [n \in Nodes |-> {}] /\ known = seen /\ steady = {} /\ refusals = seen
     /\ cut = {} /\ lies = FALSE /\ ends = MaxEnds /\ hasSecond = FALSE
 
 -----------------------------------------------------------------------------
 (* What a member sees *)
 Closed(n) == {m \in Side(n) : process[m] = "stopped"}
 
-(* The addresses that a member is sure to ask.  The remembered ones need no name server. *)
-Asked(n) == file[n].peers \cup (IF form = "sample" THEN seen[n] ELSE IF lies THEN {} ELSE Listed)
+IsOnlySeed(n) == form = "first" /\ n = 1
+
+(* The addresses that a member is sure to ask.  The remembered ones need no name server, but an admitted member with other seeds no longer asks them. *)
+Asked(n) ==
+    (IF n \in admitted /\ ~IsOnlySeed(n) THEN {} ELSE file[n].peers)
+        \cup (IF form = "sample" THEN seen[n] ELSE IF lies THEN {} ELSE Listed)
 
 Strangers(n) == {m \in (Up \cap Side(n)) \ group[n] : key[m] = key[n]}
 
@@ -84,7 +90,7 @@ Denials(n) == IF form # "names" THEN {{}} ELSE IF lies THEN SUBSET (Nodes \ {n})
 (* Each set of seeds that a member may count.  One answer by itself may be any part of what the name has listed. *)
 SeedLists(n) ==
     CASE form = "sample" -> IF On("union") THEN {seen[n]} ELSE SUBSET seen[n]
-      [] form = "first" /\ n = 1 /\ On("onlySeed") -> {{n} \cup file[n].peers}
+      [] IsOnlySeed(n) /\ On("onlySeed") -> {{n} \cup file[n].peers}
       [] OTHER -> {Listed}
 
 Leavers(n) == file[n].left \ group[n]
@@ -150,6 +156,7 @@ Unite(members, isAdmitted) ==
     IN  /\ group' = [k \in Nodes |-> IF k \in members THEN members ELSE group[k]]
         /\ admitted' = admitted \cup done /\ serving' = serving \ done /\ steady' = steady \ done
         /\ seen' = [k \in Nodes |-> IF k \in done THEN {} ELSE seen[k]]
+        /\ known' = [k \in Nodes |-> IF k \in done THEN {} ELSE known[k]]
         /\ refusals' = [k \in Nodes |-> IF k \in done THEN {} ELSE refusals[k]]
         /\ file' = [k \in Nodes |-> IF k \notin members THEN file[k]
                                     ELSE AfterMeeting(file[k], members \ {k}, isAdmitted, isAdmitted \/ ~On("admittedPeers"), On("seenAgain"))]
@@ -170,28 +177,30 @@ Found(n) ==
 Serve(n) ==
     /\ On("serving") /\ n \in Waiting \ serving /\ file[n].isFormer /\ refusals[n] = {} /\ IsSettled
     /\ serving' = serving \cup {n}
-    /\ UNCHANGED <<world, group, admitted, file, past, seen, steady, refusals, hasSecond>>
+    /\ UNCHANGED <<world, group, admitted, file, past, seen, known, steady, refusals, hasSecond>>
 
-(* The premise: the answers rotate, so each has a record that the member lacks, as long as there is one. *)
+(* The premises: the answers rotate, so each has a record that the member lacks, as long as there is one.  An address that no longer counts does not return. *)
 LookUp(n, answer) ==
     /\ form = "sample" /\ n \in Waiting /\ answer # {} /\ answer \subseteq Listed
     /\ Assumes("rotation") /\ answer \subseteq seen[n] => Listed \subseteq seen[n]
+    /\ Assumes("noReturn") => answer \cap known[n] \subseteq seen[n]
     /\ IsSettled
     /\ seen' = [seen EXCEPT ![n] = (@ \cap Listed) \cup answer]
-    /\ steady' = IF answer \subseteq seen[n] THEN steady \cup {n} ELSE steady \ {n}
+    /\ known' = [known EXCEPT ![n] = @ \cup answer]
+    /\ steady' = IF answer \subseteq known[n] THEN steady \cup {n} ELSE steady \ {n}
     /\ UNCHANGED <<world, group, admitted, serving, file, past, refusals, hasSecond>>
 
 NoteRefusals(n) ==
     /\ n \in Waiting /\ ~(Repeated(n) \subseteq refusals[n])
     /\ refusals' = [refusals EXCEPT ![n] = @ \cup Repeated(n)]
-    /\ UNCHANGED <<world, group, admitted, serving, file, past, seen, steady, hasSecond>>
+    /\ UNCHANGED <<world, group, admitted, serving, file, past, seen, known, steady, hasSecond>>
 
 (* Without "lapse", only closed ports or a join end a refusal. *)
 EndRefusals(n) ==
     LET lasting == IF On("lapse") THEN refusals[n] \cap Repeated(n) ELSE refusals[n] \ (Closed(n) \cup group[n])
     IN  /\ lasting # refusals[n]
         /\ refusals' = [refusals EXCEPT ![n] = lasting]
-        /\ UNCHANGED <<world, group, admitted, serving, file, past, seen, steady, hasSecond>>
+        /\ UNCHANGED <<world, group, admitted, serving, file, past, seen, known, steady, hasSecond>>
 
 Act ==
     \E n \in Nodes :
@@ -210,7 +219,7 @@ Start(n, newKey) ==
     /\ file' = [file EXCEPT ![n] = IF newKey # key[n] THEN NoFile ELSE IF On("leavers") THEN @ ELSE [@ EXCEPT !.left = {}]]
     /\ past' = [past EXCEPT ![n] = IF newKey # key[n] THEN NoFile ELSE @]
     /\ steady' = {}
-    /\ UNCHANGED <<form, admitted, serving, seen, refusals, cut, lies, ends, hasSecond>>
+    /\ UNCHANGED <<form, admitted, serving, seen, known, refusals, cut, lies, ends, hasSecond>>
 
 End(members, how) ==
     /\ ends > 0 /\ ends' = ends - 1 /\ IsSettled
@@ -219,10 +228,14 @@ End(members, how) ==
     /\ group' = [k \in Nodes |-> IF k \in members THEN {} ELSE group[k] \ members]
     /\ admitted' = admitted \ members /\ serving' = serving \ members /\ steady' = steady \ members
     /\ seen' = [k \in Nodes |-> IF k \in members THEN {} ELSE seen[k]]
+    /\ known' = [k \in Nodes |-> IF k \in members THEN {} ELSE known[k]]
     /\ refusals' = [k \in Nodes |-> IF k \in members THEN {} ELSE refusals[k]]
     /\ UNCHANGED <<form, cut, lies, hasSecond>>
 
-Crash(n, how) == n \in Up /\ End({n}, how) /\ UNCHANGED <<file, past>>
+(* The default file drops a peer whose ports the member has found closed.  A chosen file keeps that peer. *)
+Crash(n, how) ==
+    /\ n \in Up /\ End({n}, how) /\ UNCHANGED past
+    /\ file' = [k \in Nodes |-> IF HasDefaultFiles /\ how = "stopped" /\ k \in group[n] THEN [file[k] EXCEPT !.peers = @ \ {n}] ELSE file[k]]
 
 AfterLeave(files, leavers, observers) ==
     [k \in Nodes |-> IF k \notin observers THEN files[k]
@@ -239,15 +252,15 @@ Leave(members, how) ==
 Split(n) ==
     /\ MaySplit /\ cut = {} /\ IsSettled /\ cut' = {n}
     /\ group' = [k \in Nodes |-> IF k = n THEN group[k] \cap {n} ELSE group[k] \ {n}]
-    /\ UNCHANGED <<form, process, key, admitted, serving, file, past, seen, steady, refusals, lies, ends, hasSecond>>
+    /\ UNCHANGED <<form, process, key, admitted, serving, file, past, seen, known, steady, refusals, lies, ends, hasSecond>>
 
 Heal ==
     /\ cut # {} /\ IsSettled /\ cut' = {}
-    /\ UNCHANGED <<form, process, key, group, admitted, serving, file, past, seen, steady, refusals, lies, ends, hasSecond>>
+    /\ UNCHANGED <<form, process, key, group, admitted, serving, file, past, seen, known, steady, refusals, lies, ends, hasSecond>>
 
 BeginOrEndLies ==
     /\ form = "names" /\ IsSettled /\ lies' = ~lies
-    /\ UNCHANGED <<form, process, key, group, admitted, serving, file, past, seen, steady, refusals, cut, ends, hasSecond>>
+    /\ UNCHANGED <<form, process, key, group, admitted, serving, file, past, seen, known, steady, refusals, cut, ends, hasSecond>>
 
 Happen ==
     \/ Heal \/ BeginOrEndLies
