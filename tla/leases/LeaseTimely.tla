@@ -106,6 +106,9 @@ Able == {m \in Main : members[m].jobs > 0}
 (* Whether the members that reach each other are more than the lost ones, or as many with a witness. *)
 AreEnough == Able # {} /\ (Cardinality(Able) > Cardinality(cut) \/ (cut \cup Able \subseteq Witnessed /\ Able = Main))
 
+(* The steps come to an end.  Members that exchange calls forever never settle, and the properties below would hold without any holder. *)
+MembersComeToRest == <>[][FALSE]_<<vars, timeline>>
+
 (* R22.2, R22.5, R24.2 *)
 SomeMemberHolds == (IsSettled /\ AreEnough) => Cardinality(Holders \cap Able) = 1
 

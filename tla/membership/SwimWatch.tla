@@ -128,9 +128,9 @@ Report(member) ==
     /\ request' = (member = "watcher" /\ AsksHelpers(view[member], hasHelper) /\ ~Strikes({"own firewall"}))
     /\ UNCHANGED <<world, wire>>
 
-Next ==
-    \/ Switch \/ Pause \/ Crash \/ Leave \/ Exit \/ Read \/ Help
-    \/ \E member \in Examiners : Ping(member) \/ CheckUdp(member) \/ CheckTcp(member) \/ Report(member)
+Act == Read \/ Help \/ \E member \in Examiners : Ping(member) \/ CheckUdp(member) \/ CheckTcp(member) \/ Report(member)
+
+Next == Switch \/ Pause \/ Crash \/ Leave \/ Exit \/ Act
 
 Spec == Init /\ [][Next]_vars
 
@@ -150,4 +150,7 @@ ALeaveIsNoCrash ==
 (* A crash is known without a failed probe, unless a firewall keeps the watcher from its helper. *)
 ACrashIsKnownAtOnce ==
     (target = "crashed" /\ IsQuiet /\ ~(hasHelper /\ fault = "own firewall")) => IsDown
+
+(* One closed connection causes no endless series of requests and checks. *)
+ExaminationsEnd == WF_vars(Act) => <>[]IsQuiet
 =============================================================================
