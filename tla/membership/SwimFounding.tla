@@ -151,6 +151,12 @@ AfterMeeting(old, peers, isAdmitted, addsPeers, seesReturns) ==
               peers |-> old.peers \cup (IF addsPeers THEN peers ELSE returned),
               left |-> old.left \ returned]
 
+(* What has really happened.  It does not use AfterMeeting, because the properties would then share a mistake in that operator. *)
+PastAfterMeeting(old, peers, isAdmitted) ==
+    IF ~HasDisks THEN old
+    ELSE IF isAdmitted THEN [isFormer |-> TRUE, peers |-> old.peers \cup peers, left |-> old.left \ peers]
+    ELSE [old EXCEPT !.peers = @ \cup (old.left \cap peers), !.left = @ \ peers]
+
 Unite(members, isAdmitted) ==
     LET done == IF isAdmitted THEN members ELSE {}
     IN  /\ group' = [k \in Nodes |-> IF k \in members THEN members ELSE group[k]]
@@ -160,7 +166,7 @@ Unite(members, isAdmitted) ==
         /\ refusals' = [k \in Nodes |-> IF k \in done THEN {} ELSE refusals[k]]
         /\ file' = [k \in Nodes |-> IF k \notin members THEN file[k]
                                     ELSE AfterMeeting(file[k], members \ {k}, isAdmitted, isAdmitted \/ ~On("admittedPeers"), On("seenAgain"))]
-        /\ past' = [k \in Nodes |-> IF k \notin members THEN past[k] ELSE AfterMeeting(past[k], members \ {k}, isAdmitted, isAdmitted, TRUE)]
+        /\ past' = [k \in Nodes |-> IF k \notin members THEN past[k] ELSE PastAfterMeeting(past[k], members \ {k}, isAdmitted)]
 
 (* A name server that lies may also tell the truth. *)
 Meet(n, m) ==
