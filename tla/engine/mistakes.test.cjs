@@ -101,5 +101,5 @@ test("a damaged list of subjects is refused", () => {
 test("a wrong choice of mistakes is refused with what to write", () => {
   const refused = mutants("--subject", "cache");
   assert.strictEqual(refused.status, 2);
-  assert.match(refused.stderr, /write one of membership, leases, caches, messaging/);
+  assert.match(refused.stderr, /write one of membership, crashes, admission, leases, caches, messaging/);
 });
