@@ -249,12 +249,17 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
         var endsByItself =
             Array.Exists(lists, list => list.IsMostlyMet && (IsPatient || list.IsMostlyWilling))
             || lists[0].Seeds.Any(seed => seed.Standing == SeedStanding.Unchecked)
+            || (IsPatient && lists[0].IsUnopposed && Seeds.Others.Any(MayBeStarting))
             || Policy is { AloneAfter: not null, LeasesNeedAdmission: false };
 
         return endsByItself && reach.Misconfiguration is null
             ? null
             : AdmissionText.Of(admission, lists[0], reach, member);
     }
+
+    /// <summary>On a slow machine, a process listens for seconds before it answers.</summary>
+    private bool MayBeStarting(NodeIdentity seed) =>
+        !member.IsActive(seed) && member.Judge.PortsOf(seed) == SeedPorts.Open;
 
     private void Explain(string? obstacle)
     {

@@ -19,6 +19,9 @@ internal static class LeaseReasons
         verdict switch
         {
             { IsSeedsSilent: true } when !members.View.Permit.MayFoundLease => NotAdmitted(members.View),
+
+            // The verdict dates from before the admission, and the next poll replaces it.
+            { IsSeedsSilent: true } when !members.Surroundings.MayBeUnheard() => Asking,
             Verdict.Holds holds => new(holds.number, "this member holds its lease"),
             Verdict.Lost lost => new(null, TextOf(lost.loss)),
             Verdict.HeldBy held => new(

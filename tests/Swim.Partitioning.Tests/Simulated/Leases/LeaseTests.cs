@@ -35,6 +35,24 @@ public sealed class LeaseTests
         Assert.Null(first.Hint(SwimHintKind.JobWaits));
     }
 
+    [Fact]
+    public void A_cold_start_whose_other_instances_listen_and_answer_late_causes_no_hint()
+    {
+        VirtualMachine[] all = [_cluster.Add(), _cluster.Add(), _cluster.Add()];
+        var hints = new HashSet<SwimHintKind>();
+
+        foreach (var one in all)
+        {
+            (one.Options, one.Job) = (one.Options with { Seeds = [.. all.Select(seed => seed.Seed)] }, _job);
+            one.Start().Process.Pause(one == all[0] ? 0 : 15);
+        }
+
+        _cluster.Happened = () => hints.UnionWith(all[0].Hints.Select(hint => hint.Kind));
+        _cluster.Within(60, () => _job.Runners is [_]);
+
+        Assert.Empty(hints.Intersect([SwimHintKind.NotAdmitted, SwimHintKind.JobWaits]));
+    }
+
     [Theory]
     [InlineData(25, false)]
     [InlineData(60, true)]
