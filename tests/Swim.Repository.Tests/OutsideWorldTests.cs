@@ -6,7 +6,7 @@ public sealed class OutsideWorldTests
     // A type, or a namespace and all below it, and exactly the rooms that use it.
     private static readonly Dictionary<string, string[]> SystemUsedBy = new()
     {
-        ["System.Net.Sockets.Socket"] = ["Swim.Cli/Agent", "Swim.Host/Sockets", "Swim.Yarp/Sending"],
+        ["System.Net.Sockets.Socket"] = ["Swim.Cli/Agent", "Swim.Host/Sockets"],
         // The others only name families of addresses, and causes of failures.
         ["System.Net.Sockets"] =
         [
@@ -19,7 +19,6 @@ public sealed class OutsideWorldTests
             "Swim.Host/Sockets",
             // It catches the error for a name that DNS does not know.
             "Swim.ServiceDiscovery/.",
-            "Swim.Yarp/Sending",
         ],
         ["System.Net.Dns"] = ["Swim.Host/Sockets", "Swim.ServiceDiscovery/."],
         ["System.Net.Http"] =

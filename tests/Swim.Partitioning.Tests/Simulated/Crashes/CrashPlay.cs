@@ -26,9 +26,10 @@ internal sealed class CrashPlay(FaultRun run, Random random)
 
     private VirtualCluster Cluster => run.Cluster;
 
-    /// <summary>Whether a lasting fault of UDP hides closed ports, so that a killed instance is only silent.</summary>
+    /// <summary>Whether closed ports are hidden by a lasting fault of UDP, or are not believed, so that a killed instance is only silent.</summary>
     private bool AreKillsSilent =>
-        run.Timeline.Has(Harm.HiddenEnd | Harm.NoDatagrams, Cluster.Seconds, Cluster.Seconds);
+        !run.Scenario.DetectsCrashesFast
+        || run.Timeline.Has(Harm.HiddenEnd | Harm.NoDatagrams, Cluster.Seconds, Cluster.Seconds);
 
     /// <summary>The manual's "about 21 s" and "about 4 s", with room for probes, polls and the placement of workers.</summary>
     private double TakeoverSeconds => AreKillsSilent ? 26 : 10;
