@@ -9,7 +9,7 @@
 (* AloneAfter and LeaveTimeout outlast a stall, but a probe period does    *)
 (* not.                                                                    *)
 (*                                                                         *)
-(* A member without TCP gets a content only in pieces.                     *)
+(* A member without TCP gets a content only over a stream of datagrams.    *)
 (*                                                                         *)
 (* Member 1 begins alone, with one large value.                            *)
 EXTENDS SwimValues
@@ -100,8 +100,8 @@ Gossip(sender, n, key) ==
     /\ sender \in Staying /\ n \in Staying
     /\ Becomes(n, Heard(members[n], sender, {members[sender].store.table[key]}))
 
-(* MissingItems.AskForPieces *)
-CanFetch(n, sender) == n \notin Blocked \/ sender \notin Staying \/ On("pieces")
+(* Carriers.Send *)
+CanFetch(n, sender) == n \notin Blocked \/ sender \notin Staying \/ On("datagrams")
 
 (* A member that has left answers no request, so the sync that made it counts no longer. *)
 Fetch(n, sender, key) ==

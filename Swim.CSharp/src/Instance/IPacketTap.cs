@@ -12,9 +12,6 @@ internal interface IPacketTap<TIdentity>
     /// <summary>Returns true to withhold a packet from the core. The packet's records are valid until the next packet arrives.</summary>
     bool TryIntercept(in Packet<TIdentity> packet, ISwimRuntime<TIdentity> runtime);
 
-    /// <summary>Is called with the items of each datagram of gossip, before it is sent.</summary>
-    void OnGossip(TIdentity destination, ArraySegment<SharedItem<TIdentity>> items);
-
     /// <summary>Returns true if the host will send this request for contents later.</summary>
     bool TryDeferRequest(TIdentity destination, ArraySegment<SharedItem<TIdentity>> notices);
 }

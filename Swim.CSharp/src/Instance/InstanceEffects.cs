@@ -71,15 +71,8 @@ internal sealed class InstanceEffects<TIdentity>(
 
     public SwimError Send(in Packet<TIdentity> packet)
     {
-        var kind = Packet.header(packet).Kind;
-
-        if (kind == MessageKind.Items && packet.Channel == PacketChannel.Datagram)
-        {
-            Tap?.OnGossip(packet.Header.Destination, packet.Items);
-        }
-
         return
-            kind == MessageKind.ItemRequest
+            Packet.header(packet).Kind == MessageKind.ItemRequest
             && Tap?.TryDeferRequest(packet.Header.Destination, packet.Items) == true
             ? SwimError.None
             : Write(packet);

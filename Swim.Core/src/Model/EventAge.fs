@@ -7,7 +7,7 @@ open System
 type internal AgeCarriage =
     /// The packet has the age, and an event that fits into a datagram only without it is gossiped as a notice.
     | Required = 0uy
-    /// Gossip leaves the age out if it lacks room, because this member may have no stream for the content of a notice.
+    /// Gossip leaves the age out if it lacks room. Only recordings of members without streams have this value.
     | Optional = 1uy
     /// This packet has no age.
     | Omitted = 2uy

@@ -66,8 +66,8 @@ internal abstract record Finding
     /// <summary>R16.9: frames for that member may not have arrived. A request is worth repeating from <paramref name="RetryAt"/> on, by the member's clock.</summary>
     public sealed record StreamFailed(NodeIdentity Member, long RetryAt) : Finding;
 
-    /// <summary>R16.11: long TCP packets to that member get lost, or pass again.</summary>
-    public sealed record LongPacketsJudged(NodeIdentity Member, bool AreLost) : Finding;
+    /// <summary>R16.11: TCP to that member stalls while datagrams pass, or no longer does.</summary>
+    public sealed record CarrierChosen(NodeIdentity Member, bool AvoidsTcp) : Finding;
 
     /// <summary>This member knows no other, and asked its seeds.</summary>
     public sealed record SeedsAsked(SeedRound Round) : Finding;

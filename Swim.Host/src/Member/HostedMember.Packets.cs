@@ -18,6 +18,9 @@ internal sealed partial class HostedMember : IGuardedMember
 
     public Judge Judge => field ??= new(this);
 
+    /// <summary>Says whether a segment leaves. Tests replace it, because they cannot read an encrypted datagram.</summary>
+    public Predicate<ChannelSegment> CarriesSegment { get; set; } = _ => true;
+
     private Referrals Referrals => field ??= new(this);
 
     public void ReceiveDatagram(Moment now, ReadOnlySpan<byte> envelope, NodeIdentity source)
@@ -51,15 +54,12 @@ internal sealed partial class HostedMember : IGuardedMember
     public void ReceiveFrame(Moment now, ReadOnlySpan<byte> envelope, StreamConnection connection)
     {
         SetTime(now);
+        CloseIfRefused(Open(envelope, default, connection), connection);
+    }
 
-        var refusal = Open(envelope, default, connection);
-
-        if (refusal == SwimError.None)
-        {
-            Metadata.NoteStream(hasPassed: true);
-        }
-
-        // What comes next from such a sender would be refused too.
+    /// <summary>Closes a stream whose next frames would be refused too.</summary>
+    public void CloseIfRefused(SwimError refusal, StreamConnection connection)
+    {
         if (
             refusal
             is SwimError.Decode
@@ -79,7 +79,7 @@ internal sealed partial class HostedMember : IGuardedMember
     public void StreamFailed(Moment now, NodeIdentity destination)
     {
         SetTime(now);
-        ReportFailedStream(destination);
+        Paths.Carriers.OnTcpFailed(destination);
     }
 
     /// <summary>Tells the instance and the features that a frame was not written. No step may be in progress.</summary>
@@ -87,11 +87,6 @@ internal sealed partial class HostedMember : IGuardedMember
     {
         Instance.StreamFailed(destination, Runtime);
         Notice(new Finding.StreamFailed(destination, Paths.RetryAt(destination)));
-
-        if (IsActive(destination))
-        {
-            Metadata.NoteStream(hasPassed: false);
-        }
     }
 
     public void AnnounceOverStream(NodeIdentity seed) =>
@@ -99,7 +94,7 @@ internal sealed partial class HostedMember : IGuardedMember
 
     public void SendSegment(NodeIdentity destination, ChannelSegment segment)
     {
-        if (!IsStopped)
+        if (!IsStopped && CarriesSegment(segment))
         {
             SendDatagram(destination, segment.ToPacket());
         }
@@ -120,53 +115,55 @@ internal sealed partial class HostedMember : IGuardedMember
         }
     }
 
-    /// <summary>Sends a packet over the given connection, or else over one that this member opens. Returns false if it has not tried.</summary>
-    public bool SendFrame(
+    /// <summary>Sends a packet over the given connection, or else over a TCP connection that this member opens. Returns the connection; null if there is none.</summary>
+    public StreamConnection? SendFrame(
         NodeIdentity to,
         ReadOnlySpan<byte> packet,
         StreamConnection? over,
         StreamPurpose purpose
     )
     {
+        if (over is { IsOfDatagrams: true })
+        {
+            Paths.Carriers.Datagrams.Send(to, packet, over);
+            return over;
+        }
+
         if (IsOutOfReach(to, over) || (over is null && !Paths.TryDial(to, purpose)))
         {
-            return false;
+            return null;
         }
 
         Seeds.NoteSent(to, PacketChannel.Stream);
-        var longPackets = Paths.LongPacketsTo(to);
-
-        if (over is { IsIncoming: true, IsNarrow: false })
-        {
-            Narrow(over, longPackets, packet.Length);
-        }
-
-        var isNarrow =
-            purpose == StreamPurpose.Control
-            || (purpose != StreamPurpose.Trial && longPackets != LongPackets.Pass);
-        _effects.SendFrame(to, Guard.Wrap(to, packet, PacketChannel.Stream), over, new(purpose, isNarrow));
-        return true;
+        return _effects.SendFrame(to, Guard.Wrap(to, packet, PacketChannel.Stream), over, purpose);
     }
 
-    public void Close(StreamConnection connection) => _effects.Close(connection);
-
-    /// <summary>R16.11: answers keep their packets short too. After a long answer that is too late, and the asker needs a new connection.</summary>
-    private void Narrow(StreamConnection connection, LongPackets longPackets, int length)
+    public void Close(StreamConnection connection)
     {
-        if (!connection.HasLongAnswer)
+        if (connection.IsOfDatagrams)
         {
-            connection.IsNarrow = longPackets != LongPackets.Pass;
-            connection.HasLongAnswer = length > StreamConnection.NarrowBytes;
+            Paths.Carriers.Datagrams.Close(connection);
         }
-        else if (longPackets == LongPackets.AreLost)
+        else
         {
-            Close(connection);
+            _effects.Close(connection);
         }
     }
 
     private void Carry(ChannelSegment segment)
     {
-        foreach (var feature in Admits(segment.Sender, OutsiderRole.Advertised) ? _features : [])
+        if (!Admits(segment.Sender, OutsiderRole.Advertised) || segment.Sender.HasSameAddress(Identity))
+        {
+            return;
+        }
+
+        if (segment.IsOfStream)
+        {
+            Paths.Carriers.Datagrams.Received(segment);
+            return;
+        }
+
+        foreach (var feature in _features)
         {
             feature.Carried(segment);
         }
@@ -245,7 +242,7 @@ internal sealed partial class HostedMember : IGuardedMember
 
         if (connection is not null)
         {
-            _effects.SendFrame(destination, envelope, connection, new(StreamPurpose.Exchange));
+            _effects.SendFrame(destination, envelope, connection, StreamPurpose.Exchange);
         }
         else if (!_effects.SendDatagram(destination, envelope))
         {
@@ -304,20 +301,20 @@ internal sealed partial class HostedMember : IGuardedMember
                 return;
             }
 
-            var carriers = announces switch
+            var transports = announces switch
             {
-                Announces.OverStreams => Carriers.Stream,
-                Announces.Both when IsAnnounce(data) => Carriers.Both,
-                _ => member.Paths.CarriersOf(destination, data),
+                Announces.OverStreams => Transports.Stream,
+                Announces.Both when IsAnnounce(data) => Transports.Both,
+                _ => member.Paths.Carriers.TransportsOf(destination, data),
             };
 
-            if (carriers.HasFlag(Carriers.Stream))
+            if (transports.HasFlag(Transports.Stream))
             {
                 var purpose = IsAnnounce(data) ? StreamPurpose.Announce : StreamPurpose.Copy;
                 member.SendFrame(destination, data, null, purpose);
             }
 
-            if (carriers.HasFlag(Carriers.Datagram))
+            if (transports.HasFlag(Transports.Datagram))
             {
                 member.SendDatagram(destination, data);
             }
@@ -325,28 +322,31 @@ internal sealed partial class HostedMember : IGuardedMember
 
         public bool TrySendOverStream(NodeIdentity destination, ReadOnlySpan<byte> data, bool isAnswer)
         {
-            if (!member.Options.Streams)
+            var isProbe = SigningCodec.HeaderOf(data)?.Kind == MessageKind.Ping;
+
+            // A probe takes a stream only because its datagram may have been blocked.
+            if (member.Guard.IsOff || (isProbe && !member.Options.Streams))
             {
                 return false;
             }
 
-            var kind = SigningCodec.HeaderOf(data)?.Kind;
             var over = isAnswer ? connection : null;
-            var purpose = kind == MessageKind.Ping ? StreamPurpose.Probe : StreamPurpose.Exchange;
 
-            if (
-                member.SendFrame(destination, data, over, purpose)
-                && over is null
-                && kind is MessageKind.SyncDigest or MessageKind.SyncReply or MessageKind.ItemRequest
-            )
+            if (over is null && !isProbe)
             {
-                member.Paths.NoteRequest(destination);
+                member.Paths.Carriers.Send(destination, data);
+            }
+            else
+            {
+                member.SendFrame(
+                    destination,
+                    data,
+                    over,
+                    isProbe ? StreamPurpose.Probe : StreamPurpose.Exchange
+                );
             }
 
-            // R16.9: the frame only tries the stream then, and the sync continues by datagrams at once.
-            return !(
-                over is null && kind == MessageKind.SyncDigest && member.Paths.IgnoresDials(destination)
-            );
+            return true;
         }
 
         public void Schedule(SwimTimer<NodeIdentity> timer, TimeSpan after) =>

@@ -7,8 +7,13 @@ internal interface IMemberEffects
     /// <param name="isNewFlow">R16.13: whether it comes from a port that is closed at once, so that a load balancer chooses anew.</param>
     bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data, bool isNewFlow = false);
 
-    /// <summary>Sends over the given connection, or else over one that this member opens, which is narrow or not (R16.11).</summary>
-    void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use);
+    /// <summary>Sends over the given connection, or else over one that this member opens. Returns the connection; null if there can be none.</summary>
+    StreamConnection? SendFrame(
+        NodeIdentity to,
+        ReadOnlySpan<byte> data,
+        StreamConnection? over,
+        StreamPurpose purpose
+    );
 
     void Close(StreamConnection connection);
 

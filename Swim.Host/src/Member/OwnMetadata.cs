@@ -1,16 +1,8 @@
-using System.Text;
-
 namespace Swim.Host;
 
 /// <summary>What this member says of itself (R17.1): its name and tags, its keys (R18.3), and the one that it signs with (R18.5).</summary>
 internal sealed class OwnMetadata(HostedMember member)
 {
-    // What a packet needs at most beside the metadata in it, with a signature.
-    private const int PacketOverhead = 256;
-
-    // The most bytes of the name, the tags and the offer if no stream can bring them. A datagram's item then has room for the keys and the traits too.
-    private const int MaxWithoutStreams = 900;
-
     private readonly Guid _instanceId = Guid.NewGuid();
 
     // A copy, as the user may change the dictionary of the options, and then hand it in as the new tags.
@@ -22,12 +14,6 @@ internal sealed class OwnMetadata(HostedMember member)
     private MemberOffer? _saidOffer;
     private string? _origin;
     private volatile string? _offerRefusal;
-
-    // Whether streams pass; null until one has brought a packet or has failed.
-    private bool? _doStreamsPass;
-
-    /// <summary>Whether streams are off, or one has failed and none has ever brought a packet.</summary>
-    public bool LacksStreams => !member.Options.Streams || _doStreamsPass == false;
 
     public ReadOnlyMemory<byte> PublicKey { get; set; }
 
@@ -105,27 +91,6 @@ internal sealed class OwnMetadata(HostedMember member)
     {
         _wantedOffer = offer;
         Say(_tags, _keys);
-    }
-
-    /// <summary>
-    /// R20.1: metadata that is longer than a datagram is fetched over a stream. If none has ever passed, no member has it, so the aliases
-    /// and the origin yield.
-    /// </summary>
-    /// <param name="hasPassed">Whether a stream has brought a packet. Otherwise one to an active member has failed.</param>
-    public void NoteStream(bool hasPassed)
-    {
-        var wereBlocked = _doStreamsPass == false;
-        _doStreamsPass = hasPassed || _doStreamsPass == true;
-        var hasChanged = wereBlocked != (_doStreamsPass == false);
-
-        if (
-            hasChanged
-            && (_wantedOffer?.WithoutAliases is not null || _origin is not null)
-            && !member.IsDefunct
-        )
-        {
-            Say(_tags, _keys);
-        }
     }
 
     public void SayTraits()
@@ -213,8 +178,8 @@ internal sealed class OwnMetadata(HostedMember member)
     {
         try
         {
-            var length = Encode(tags, keys, offer, nameof(tags)).Length;
-            return !LacksStreams || length <= member.Options.Config.MaxPacketSize - PacketOverhead;
+            Encode(tags, keys, offer, nameof(tags));
+            return true;
         }
         catch (ArgumentException)
         {
@@ -234,11 +199,6 @@ internal sealed class OwnMetadata(HostedMember member)
             tags = new(tags) { [MemberOffer.TagKey] = offer.ToTag() };
         }
 
-        if (offer is not null && !member.Options.Streams)
-        {
-            RequireFitInDatagram(tags, field);
-        }
-
         return MetadataFormat.Encode(
             member.Options.Name,
             tags,
@@ -247,20 +207,6 @@ internal sealed class OwnMetadata(HostedMember member)
             PublicKey.Span,
             field,
             Traits
-        );
-    }
-
-    /// <summary>R20.1: without streams, no member would get a longer offer, and each would run the jobs as if it were alone.</summary>
-    private void RequireFitInDatagram(Dictionary<string, string> tags, string field)
-    {
-        var most = Math.Min(MaxWithoutStreams, member.Options.Config.MaxPacketSize - PacketOverhead);
-        var length =
-            Encoding.UTF8.GetByteCount(member.Options.Name ?? "")
-            + tags.Sum(tag => FieldWriter.SizeOfText(tag.Key) + FieldWriter.SizeOfText(tag.Value));
-        Bounds.Require(
-            length <= most,
-            field,
-            $"must take at most {most} bytes with the name and the subscriptions while Streams is off, and not {length}. Shorten them, or turn Streams on"
         );
     }
 }

@@ -52,8 +52,6 @@ internal sealed class AssembledMember
         Member.Guard.KeysOfAbsent = Keys.Rotation.KeysOfAbsent;
         Lifetimes = new StateLifetimes(Member);
         Handovers = new(Member, world.StopClock, Lifetimes);
-        var copies = new AgelessCopies(Member, Handovers.Sender.SendIfDatagram);
-        Handovers.Gossiped += copies.NoteGossip;
         (MessengerFeed, ExtensionFeed) = (new(Member, world.PostToMessenger), new(world.PostToMessenger));
         Member.Judge.Judged = (closure, fate) =>
             world.PostToMessenger(messenger => messenger.Closures.Examined(closure, fate));
@@ -69,7 +67,6 @@ internal sealed class AssembledMember
             new ClockFollower(Member),
             new Displacements(Member),
             .. Handovers.Features,
-            copies,
             new Arrival(Member),
             Joiner,
             dialer,
@@ -92,7 +89,7 @@ internal sealed class AssembledMember
             options.RecordingPath is null ? null : new NodeRecorder(Member, wire, world.OpenRecording),
             Calls = new(Member, () => Permit),
             MessengerFeed,
-            new PathFeed(Member, world.PostToMessenger),
+            new PathFeed(world.PostToMessenger),
             ExtensionFeed,
             world.Watcher,
         ]);
@@ -185,7 +182,6 @@ internal sealed class AssembledMember
         var host = new HostView(
             codec.IsPlausible,
             Uptime: () => world.Clock.Now / TimeSpan.TicksPerMillisecond,
-            LacksStreams: () => member!.Metadata.LacksStreams,
             ReadySince: () => member!.ReadySince / TimeSpan.TicksPerMillisecond
         );
         var instance = create(identity, protocol.With(codec, host), options.ChooseRandomSeed());

@@ -3,7 +3,7 @@ namespace Swim.Host;
 /// <summary>Adapts a hosted member to a <see cref="MemberContext"/>, whether a node or the virtual cluster runs the member.</summary>
 /// <param name="post">Queues an action for the member's loop.</param>
 /// <param name="queue">Completes the tasks of requests. Extensions await those tasks, and the code of extensions must not run in the loop.</param>
-internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueue queue)
+internal sealed class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueue queue)
 {
     public AssembledMember Parts => parts;
 
@@ -63,7 +63,7 @@ internal class OwnMember(AssembledMember parts, Action<Action> post, ISerialQueu
         post(() => parts.Calls.BeginWait(call));
     }
 
-    public virtual void SendSegment(NodeIdentity to, ChannelSegment segment) =>
+    public void SendSegment(NodeIdentity to, ChannelSegment segment) =>
         post(() => Member.SendSegment(to, segment));
 
     public void EditMetadata(Action<OwnMetadata> edit) => post(() => edit(Member.Metadata));

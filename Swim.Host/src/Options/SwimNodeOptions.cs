@@ -315,8 +315,7 @@ public sealed partial record SwimNodeOptions
     /// </summary>
     /// <remarks>
     /// Firewalls must allow TCP on that port too. If this is false, the member opens no TCP socket. It then
-    /// works as it does where TCP is blocked: messages travel as datagrams, and the member's name, tags and
-    /// subscriptions must stay below 900 bytes together.
+    /// works as it does where TCP is blocked: messages and long data travel as datagrams, which are slower.
     /// </remarks>
     public bool Streams { get; init; } = true;
 

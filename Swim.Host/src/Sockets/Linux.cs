@@ -43,20 +43,6 @@ internal static unsafe partial class Linux
         }
     }
 
-    /// <summary>Writes bytes that TCP does not join with later ones. Returns how many it has written, or -1.</summary>
-    public static int SendRecord(Socket socket, ReadOnlySpan<byte> data)
-    {
-        const int EndOfRecord = 0x80;
-        const int NoSignal = 0x4000;
-
-        fixed (byte* bytes = data)
-        {
-            var part = stackalloc nint[] { (nint)bytes, data.Length };
-            var header = new MessageHeader(0, 0, (nint)part, 1, 0, 0, 0);
-            return (int)SendMessage(socket.SafeHandle, &header, EndOfRecord | NoSignal);
-        }
-    }
-
     /// <summary>Removes the oldest ICMP error from a socket's error queue; null if the queue has none.</summary>
     public static (byte Type, byte Code)? DequeueIcmpError(Socket socket)
     {

@@ -180,8 +180,12 @@ internal sealed class NodeLoop : IMemberEffects, IDisposable
         return Packets.Send(to, data, isNewFlow);
     }
 
-    public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use) =>
-        Streams!.Send(to, data, over, use);
+    public StreamConnection? SendFrame(
+        NodeIdentity to,
+        ReadOnlySpan<byte> data,
+        StreamConnection? over,
+        StreamPurpose purpose
+    ) => Streams!.Send(to, data, over, purpose);
 
     public void Close(StreamConnection connection) => Streams!.Close(connection);
 

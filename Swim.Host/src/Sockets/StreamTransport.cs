@@ -110,11 +110,12 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
     /// Queues a copy of a frame: for the connection that a frame came from, if that is given; otherwise for one that this member
     /// opened, or opens now. An answer to a closed connection takes no other, as the sender may have named a victim.
     /// </summary>
-    public void Send(
+    /// <returns>The connection that has the frame; null if the frame has failed.</returns>
+    public StreamConnection? Send(
         NodeIdentity destination,
         ReadOnlySpan<byte> data,
         StreamConnection? answer,
-        StreamUse use = default
+        StreamPurpose purpose = default
     )
     {
         ArgumentOutOfRangeException.ThrowIfZero(data.Length);
@@ -124,22 +125,24 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         {
             var inAll = _links.Sum(link => link.Connection.QueuedBytes) + data.Length;
 
-            if ((answer ?? ConnectionTo(destination, use)) is { IsClosed: false } connection)
+            if ((answer ?? ConnectionTo(destination, purpose)) is { IsClosed: false } connection)
             {
                 Wake();
 
                 if (inAll <= settings.MaxQueuedBytesInAll && connection.TryQueue(destination, data, Now))
                 {
-                    return;
+                    return connection;
                 }
 
                 telemetry.StreamRefused(StreamRefusal.SendQueueFull);
             }
 
-            if (use is { DedicatedTo: null, Purpose: not StreamPurpose.Copy })
+            if (purpose is not (StreamPurpose.Watch or StreamPurpose.Copy))
             {
                 Fail(destination);
             }
+
+            return null;
         }
     }
 
@@ -311,7 +314,6 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
             else if (_limits.TryMakeRoom(_links, remote.Address, End) && Network?.IsCutOff != true)
             {
                 var connection = new StreamConnection(settings, isIncoming: true, Now);
-                connection.IsNarrow = NarrowSockets.IsNarrow(socket);
                 _links.Add(new TcpLink(connection, remote, telemetry, Network) { Socket = socket });
                 socket = null;
             }
@@ -331,16 +333,14 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
     }
 
     /// <summary>The connection that this member opened to another, or opens now; null if there can be none.</summary>
-    private StreamConnection? ConnectionTo(NodeIdentity member, StreamUse use)
+    private StreamConnection? ConnectionTo(NodeIdentity member, StreamPurpose purpose)
     {
         var remote = member.EndPoint;
         var outgoing = _links.FindAll(link => link is { IsIncoming: false, Connection.IsClosed: false });
-        var open = use.DedicatedTo is not null
-            ? null
-            : outgoing.Find(link => link.Serves(remote, use.IsNarrow));
+        var open = purpose == StreamPurpose.Watch ? null : outgoing.Find(link => link.Serves(remote));
 
         // In a large cluster without datagrams, gossip would otherwise take the connections that probes need.
-        var most = use.Purpose == StreamPurpose.Copy ? settings.MaxOutgoing / 2 : settings.MaxOutgoing;
+        var most = purpose == StreamPurpose.Copy ? settings.MaxOutgoing / 2 : settings.MaxOutgoing;
 
         if (open is null && outgoing.Count >= most)
         {
@@ -348,20 +348,19 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         }
         else if (Network?.Reaches(remote) == false)
         {
-            DialFailed?.Invoke(new(member, use.Purpose, DialEnd.Failed, "a test has cut the network"));
+            DialFailed?.Invoke(new(member, purpose, DialEnd.Failed, "a test has cut the network"));
         }
         else if (open is null && !_isDisposed)
         {
             var connection = new StreamConnection(settings, isIncoming: false, Now)
             {
-                DedicatedTo = use.DedicatedTo,
-                IsNarrow = use.IsNarrow,
+                IsWatch = purpose == StreamPurpose.Watch,
             };
             open = new(connection, remote, telemetry, Network) { ConnectBy = Now + settings.ConnectTimeout };
             _links.Add(open);
         }
 
-        open?.Expect(member, use.Purpose);
+        open?.Expect(member, purpose);
         return open?.Connection;
     }
 
@@ -381,13 +380,13 @@ internal sealed class StreamTransport(IPEndPoint endPoint, StreamSettings settin
         link.Socket?.Dispose();
         _links.Remove(link);
 
-        if (link.Connection.DedicatedTo is null)
-        {
-            unsent.ToList().ForEach(Fail);
-        }
-        else if (link.Connection.DedicatedTo == StreamPurpose.Watch)
+        if (link.Connection.IsWatch)
         {
             WatchEnded?.Invoke(link.Connection);
+        }
+        else
+        {
+            unsent.ToList().ForEach(Fail);
         }
     }
 

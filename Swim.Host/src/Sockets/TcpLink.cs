@@ -37,8 +37,7 @@ internal sealed class TcpLink(
     public TimeSpan? ConnectBy { get; set; }
 
     /// <summary>Whether this outgoing link takes the frames for that address.</summary>
-    public bool Serves(IPEndPoint address, bool isNarrow) =>
-        remote.Equals(address) && connection.DedicatedTo is null && connection.IsNarrow == isNarrow;
+    public bool Serves(IPEndPoint address) => remote.Equals(address) && !connection.IsWatch;
 
     /// <summary>Notes what a frame is for, in case the link cannot be connected.</summary>
     public void Expect(NodeIdentity member, StreamPurpose purpose) =>
@@ -55,7 +54,7 @@ internal sealed class TcpLink(
                 is SocketError.Success
                     or SocketError.ConnectionReset
                     or SocketError.TooManyOpenSockets
-            || connection.DedicatedTo is not null
+            || connection.IsWatch
             || _expected is not var (member, purpose)
         )
         {
@@ -87,11 +86,6 @@ internal sealed class TcpLink(
                 if (!SwimNodeOptions.IsAny(from))
                 {
                     Socket.Bind(new IPEndPoint(from, 0));
-                }
-
-                if (connection.IsNarrow)
-                {
-                    NarrowSockets.Narrow(Socket);
                 }
 
                 ConnectResult.Prepare(Socket);
@@ -128,7 +122,7 @@ internal sealed class TcpLink(
         while (
             !connection.IsClosed
             && connection.QueuedBytes > 0
-            && Send(connection.Unwritten, out var error) is var count
+            && Socket!.Send(connection.Unwritten, SocketFlags.None, out var error) is var count
             && Moved(count, error, isSent: true)
         )
         {
@@ -172,11 +166,6 @@ internal sealed class TcpLink(
         connection.Close();
         return true;
     }
-
-    private int Send(ReadOnlySpan<byte> bytes, out SocketError error) =>
-        connection.IsNarrow
-            ? NarrowSockets.SendPacket(Socket!, bytes, out error)
-            : Socket!.Send(bytes, SocketFlags.None, out error);
 
     private bool Moved(int count, SocketError error, bool isSent)
     {

@@ -308,13 +308,6 @@ internal static partial class Log
     public static partial void BroadcastQueueIsLong(ILogger logger, int count);
 
     [LoggerMessage(
-        68,
-        LogLevel.Warning,
-        "{Kind} '{Key}' has {Length} bytes, which do not fit into a datagram, so it cannot be delivered while Streams is off. Turn Streams on, or shorten it"
-    )]
-    public static partial void ItemNeedsStream(ILogger logger, SharedItemKind kind, string key, int length);
-
-    [LoggerMessage(
         69,
         LogLevel.Warning,
         "The member at {Other} has had this member's name '{Name}' for a minute. Messages to that name reach only the youngest member. Give each member its own Name"

@@ -3,15 +3,12 @@ using System.Buffers.Binary;
 namespace Swim.Host;
 
 /// <summary>
-/// A TCP connection without its socket: bytes to frames and back, and the limits of time. Both ends send frames, whichever of them
+/// A stream without its socket: bytes to frames and back, and the limits of time. Both ends send frames, whichever of them
 /// connected: four bytes with the length, big-endian, and that many bytes. The first fault closes it.
 /// </summary>
 internal sealed class StreamConnection(StreamSettings settings, bool isIncoming, TimeSpan openedAt)
 {
     public const int PrefixSize = sizeof(int);
-
-    /// <summary>The most bytes that a narrow connection puts into a packet. With their headers they pass every network that carries IPv6.</summary>
-    public const int NarrowBytes = 1000;
 
     private const int FirstBufferSize = 4096;
 
@@ -30,8 +27,11 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
 
     public bool IsIncoming => isIncoming;
 
-    /// <summary>The trial (R16.11) or the watch (R14.13) that it serves alone; null if it takes all frames for its address.</summary>
-    public StreamPurpose? DedicatedTo { get; init; }
+    /// <summary>Whether this member has opened it for a watch (R14.13), and so for no other frames.</summary>
+    public bool IsWatch { get; init; }
+
+    /// <summary>Whether datagrams carry it instead of TCP (R16.11).</summary>
+    public bool IsOfDatagrams { get; init; }
 
     /// <summary>Whether it stays open however long it is idle, because it belongs to a watch.</summary>
     public bool IsKept { get; set; }
@@ -42,12 +42,6 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
     /// <summary>Whether a limit of time applies to it now.</summary>
     public bool HasDeadline => !IsKept || IsBusy;
 
-    /// <summary>Whether its bytes are written in short packets (R16.11).</summary>
-    public bool IsNarrow { get; set; }
-
-    /// <summary>Whether the member has sent an answer over it that may have taken a long packet.</summary>
-    public bool HasLongAnswer { get; set; }
-
     public bool IsClosed { get; private set; }
 
     /// <summary>The fault of the other end for which it was closed.</summary>
@@ -57,6 +51,9 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
     public bool IsPaused { get; set; }
 
     public int QueuedBytes { get; private set; }
+
+    /// <summary>Counts the bytes that have arrived, so that a slow connection can be told from one that hangs. Any thread may read it.</summary>
+    public uint ReadBytes { get; set; }
 
     /// <summary>The bytes to write next.</summary>
     public ReadOnlySpan<byte> Unwritten =>
@@ -106,6 +103,7 @@ internal sealed class StreamConnection(StreamSettings settings, bool isIncoming,
     public StreamFrame? Read(int count, TimeSpan now)
     {
         _filled += count;
+        ReadBytes += (uint)count;
         _readingSince ??= now;
 
         if (!Room.IsEmpty)

@@ -18,12 +18,6 @@ internal enum StreamPurpose
     /// <summary>An Announce. It is always tried, and a failure is not logged, as no member may run there.</summary>
     Announce,
 
-    /// <summary>The long Ping of a trial (R16.11). It gets a connection of its own, and nothing follows from its failure.</summary>
-    Trial,
-
-    /// <summary>A short Ping of a trial, to which the same applies. Its connection is narrow.</summary>
-    Control,
-
     /// <summary>The Ping that opens a watch (R14.13). It gets a connection of its own, whose end is reported.</summary>
     Watch,
 }
@@ -54,13 +48,3 @@ internal enum DialEnd
 /// <param name="End">How the attempt has ended.</param>
 /// <param name="Reason">The error, for the log.</param>
 internal sealed record DialFailure(NodeIdentity Member, StreamPurpose Purpose, DialEnd End, string Reason);
-
-/// <summary>Chooses among the connections that a member opens.</summary>
-/// <param name="Purpose">What the frame is for.</param>
-/// <param name="IsNarrow">Whether the connection must keep its packets short (R16.11).</param>
-internal readonly record struct StreamUse(StreamPurpose Purpose, bool IsNarrow = false)
-{
-    /// <summary>The purpose, if the frame gets a connection that carries no other frames.</summary>
-    public StreamPurpose? DedicatedTo =>
-        Purpose is StreamPurpose.Trial or StreamPurpose.Control or StreamPurpose.Watch ? Purpose : null;
-}

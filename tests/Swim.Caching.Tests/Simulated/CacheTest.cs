@@ -24,6 +24,10 @@ public abstract class CacheTest
         return Caches[^1];
     }
 
+    /// <summary>Leaves no stream for syncs, which then continue by datagrams after some seconds. Messages still pass.</summary>
+    private protected void DelayFirstSync() =>
+        (Cluster.Network.HasStreams, Cluster.CarriesSegment) = (false, (_, segment) => !segment.IsOfStream);
+
     /// <summary>Starts instances, lets them settle, and caches both keys with the value 1 at each.</summary>
     private protected VirtualCache[] Form(int size, SwimNodeOptions? options = null)
     {

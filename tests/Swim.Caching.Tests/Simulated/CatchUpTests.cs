@@ -29,13 +29,13 @@ public sealed class CatchUpTests : CacheTest
     {
         Options.MaxStaleTime = TimeSpan.FromSeconds(3);
         var remover = Form(3)[0];
-        Cluster.Network.HasStreams = false;
+        DelayFirstSync();
         var newcomer = Start();
         Fill(newcomer);
         remover.Memory.Remove(Price);
         Cluster.Run(1);
 
-        // Without TCP the sync needs seconds anyway, and a short loss of packets delays it until the member has stopped waiting for it.
+        // Without a stream the sync needs seconds anyway, and a short loss of packets delays it until the member has stopped waiting for it.
         Cluster.Split(newcomer.Machine);
         Cluster.Run(2.5);
         Assert.True(newcomer.IsReady);

@@ -12,7 +12,7 @@ public sealed class MissingMetadataTests : CacheTest
     {
         var old = Form(3)[0];
         Cluster.Run(20);
-        Cluster.Network.HasStreams = false;
+        DelayFirstSync();
         var newcomer = StartBeside(old.Machine);
         InterruptJoin(newcomer);
 
@@ -39,7 +39,7 @@ public sealed class MissingMetadataTests : CacheTest
     public void R21_4_Two_newcomers_that_agree_only_with_each_other_keep_the_bound()
     {
         var remover = Form(3)[0];
-        Cluster.Network.HasStreams = false;
+        DelayFirstSync();
         VirtualCache[] newcomers = [Start(), Start()];
         Array.ForEach(newcomers, Fill);
         remover.Memory.Remove(Price);
@@ -72,7 +72,7 @@ public sealed class MissingMetadataTests : CacheTest
         Start(VirtualCluster.Defaults with { Seeds = [seed.Seed] });
 
     /// <summary>
-    /// Drops the newcomer's packets briefly. Without TCP the first sync needs seconds anyway, so the member stops waiting before that sync ends.
+    /// Drops the newcomer's packets briefly. Without a stream the first sync needs seconds anyway, so the member stops waiting before that sync ends.
     /// </summary>
     private void InterruptJoin(VirtualCache newcomer)
     {

@@ -113,7 +113,7 @@ internal sealed class VirtualCluster(int randomSeed = 1)
         return Running;
     }
 
-    /// <summary>No segment leaves, so channels need TCP.</summary>
+    /// <summary>No segment leaves, so channels and streams need TCP.</summary>
     public void NeedTcp() => CarriesSegment = (_, _) => false;
 
     public void Split(params VirtualMachine[] side) =>

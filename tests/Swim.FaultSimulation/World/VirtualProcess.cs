@@ -60,7 +60,8 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
             Context.StopClock
         );
         Parts = new AssembledMember(options, world, Create);
-        _stop = Context.Attach(new RefusingMember(this), _messages.Connect, CloseAsync);
+        Member.CarriesSegment = segment => _cluster.CarriesSegment(machine, segment);
+        _stop = Context.Attach(new(Parts, Post, Context.SharedQueue), _messages.Connect, CloseAsync);
         Context.Start(cluster: null);
         Application = machine.Application?.StartAt(machine, this);
         Call(_ => { });
@@ -268,11 +269,16 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
     public bool SendDatagram(NodeIdentity to, ReadOnlySpan<byte> data, bool isNewFlow = false) =>
         Transport.SendDatagram(to, data.ToArray(), isNewFlow);
 
-    public void SendFrame(NodeIdentity to, ReadOnlySpan<byte> data, StreamConnection? over, StreamUse use)
+    public StreamConnection? SendFrame(
+        NodeIdentity to,
+        ReadOnlySpan<byte> data,
+        StreamConnection? over,
+        StreamPurpose purpose
+    )
     {
-        Keep(Frames, use.Purpose);
+        Keep(Frames, purpose);
         FrameBytes += data.Length;
-        Transport.SendFrame(to, data.ToArray(), over, use);
+        return Transport.SendFrame(to, data.ToArray(), over, purpose);
     }
 
     public void Close(StreamConnection connection) => Transport.Close(connection);
@@ -395,18 +401,6 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
         {
             _tickAt = MemberClock.Never;
             Call(now => Member.Tick(now, () => now));
-        }
-    }
-
-    private sealed class RefusingMember(VirtualProcess process)
-        : OwnMember(process.Parts, process.Post, process.Context.SharedQueue)
-    {
-        public override void SendSegment(NodeIdentity to, ChannelSegment segment)
-        {
-            if (process._cluster.CarriesSegment(process._machine, segment))
-            {
-                base.SendSegment(to, segment);
-            }
         }
     }
 }

@@ -24,24 +24,17 @@ internal sealed class VirtualStream
     private long _arrivesAt;
 
     /// <summary>Opens a connection, and gives the direction from the process that opens it.</summary>
-    public VirtualStream(VirtualProcess sender, VirtualProcess receiver, StreamUse use)
+    public VirtualStream(VirtualProcess sender, VirtualProcess receiver, bool isWatch)
     {
         _sender = sender;
-        Connection = new StreamConnection(Limits, isIncoming: false, default)
-        {
-            DedicatedTo = use.DedicatedTo,
-            IsNarrow = use.IsNarrow,
-        };
+        Connection = new StreamConnection(Limits, isIncoming: false, default) { IsWatch = isWatch };
         Back = new VirtualStream(receiver, this);
     }
 
     private VirtualStream(VirtualProcess sender, VirtualStream opened)
     {
         (_sender, _isAnswering, Back) = (sender, true, opened);
-        Connection = new StreamConnection(Limits, isIncoming: true, default)
-        {
-            IsNarrow = opened.Connection.IsNarrow,
-        };
+        Connection = new StreamConnection(Limits, isIncoming: true, default);
     }
 
     /// <summary>The sender's end.</summary>
@@ -97,7 +90,7 @@ internal sealed class VirtualStream
     /// <summary>Closes the sender's end. If the receiver watches the sender over this connection, it learns of the end after the last frame.</summary>
     public void End()
     {
-        var isWatched = Back.Connection is { DedicatedTo: StreamPurpose.Watch, IsClosed: false };
+        var isWatched = Back.Connection is { IsWatch: true, IsClosed: false };
         Close();
 
         if (isWatched)
@@ -127,8 +120,7 @@ internal sealed class VirtualStream
     }
 
     private bool Fits(Frame frame) =>
-        Connection.IsNarrow
-        || Machine.Fits(frame.Bytes.Length + StreamConnection.PrefixSize + VirtualLink.SegmentHeaders);
+        Machine.Fits(frame.Bytes.Length + StreamConnection.PrefixSize + VirtualLink.SegmentHeaders);
 
     private void CarryNext()
     {
@@ -153,7 +145,9 @@ internal sealed class VirtualStream
         }
         else
         {
-            var bytes = Math.Min(_waiting[0].Bytes.Length - _passedBytes, VirtualLink.TurnBytes);
+            // TCP sends short frames together, so they share a turn.
+            var ready = _waiting.TakeWhile(Fits).Sum(frame => frame.Bytes.Length) - _passedBytes;
+            var bytes = Math.Min(ready, VirtualLink.TurnBytes);
             Cluster.At(Cluster.Ticks + Machine.Transmit(Receiver.Machine, bytes), () => Passed(bytes));
         }
     }
@@ -161,12 +155,13 @@ internal sealed class VirtualStream
     private void Passed(int bytes)
     {
         _passedBytes += bytes;
+        Back.Connection.ReadBytes += (uint)bytes;
 
-        if (_passedBytes == _waiting[0].Bytes.Length)
+        while (_waiting is [var frame, ..] && _passedBytes >= frame.Bytes.Length)
         {
-            Deliver(_waiting[0]);
+            Deliver(frame);
             _waiting.RemoveAt(0);
-            (_passedBytes, _movedAt) = (0, Cluster.Ticks);
+            (_passedBytes, _movedAt) = (_passedBytes - frame.Bytes.Length, Cluster.Ticks);
         }
 
         CarryNext();
@@ -192,10 +187,7 @@ internal sealed class VirtualStream
         End();
 
         foreach (
-            var to in DropUnwritten()
-                .Where(_ => Connection.DedicatedTo is null)
-                .Select(frame => frame.To)
-                .Distinct()
+            var to in DropUnwritten().Where(_ => !Connection.IsWatch).Select(frame => frame.To).Distinct()
         )
         {
             _sender.Transport.Fail(to, seconds: 0);

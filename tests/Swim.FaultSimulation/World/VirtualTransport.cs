@@ -6,8 +6,7 @@ namespace Swim.FaultSimulation;
 internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess process)
 {
     private readonly Dictionary<StreamConnection, VirtualStream> _streams = [];
-    private readonly Dictionary<(VirtualProcess Peer, IPEndPoint At, bool IsNarrow), VirtualStream> _opened =
-    [];
+    private readonly Dictionary<(VirtualProcess Peer, IPEndPoint At), VirtualStream> _opened = [];
     private readonly Dictionary<IPEndPoint, DialFailure> _failing = [];
     private readonly List<PortCheck> _checks = [];
     private int _newFlows;
@@ -57,7 +56,12 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
         return Machine.HasRoute;
     }
 
-    public void SendFrame(NodeIdentity to, byte[] bytes, StreamConnection? over, StreamUse use)
+    public StreamConnection? SendFrame(
+        NodeIdentity to,
+        byte[] bytes,
+        StreamConnection? over,
+        StreamPurpose purpose
+    )
     {
         var receiver = over is null
             ? Route(to.EndPoint, PacketChannel.Stream).FirstOrDefault()
@@ -72,38 +76,42 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             var isDial = over is null && !process.LacksDescriptors;
             Fail(
                 to,
-                use,
+                purpose,
                 seconds: 2,
-                isDial ? new(to, use.Purpose, DialEnd.Ignored, "no answer within 2 s") : null
+                isDial ? new(to, purpose, DialEnd.Ignored, "no answer within 2 s") : null
             );
         }
         else if (Machine.GetsIcmpForTcpTo(receiver!))
         {
-            Fail(to, use, seconds: 0.001, new(to, use.Purpose, DialEnd.Rejected, "rejected by a firewall"));
+            Fail(to, purpose, seconds: 0.001, new(to, purpose, DialEnd.Rejected, "rejected by a firewall"));
         }
         else if (receiver is { IsRunning: false, HasSidecar: true, RejectsTcp: false } && !Machine.RejectsTcp)
         {
             // The sidecar accepts the connection, and closes it when the member's port refuses.
-            Fail(to, use, seconds: 0.001, dial: null);
+            Fail(to, purpose, seconds: 0.001, dial: null);
         }
         else if (
             receiver is not { IsRunning: true, Options.Streams: true, RejectsTcp: false }
             || Machine.RejectsTcp
         )
         {
-            Fail(to, use, seconds: 0.001, new(to, use.Purpose, DialEnd.Refused, "Connection refused"));
+            Fail(to, purpose, seconds: 0.001, new(to, purpose, DialEnd.Refused, "Connection refused"));
         }
         else
         {
             BytesSent += bytes.Length + VirtualLink.SegmentHeaders;
-            var stream = over is null ? StreamTo(receiver.Process, to.EndPoint, use) : _streams[over];
+            var stream = over is null ? StreamTo(receiver.Process, to.EndPoint, purpose) : _streams[over];
 
-            if (!stream.TrySend(to, bytes, delay.Value))
+            if (stream.TrySend(to, bytes, delay.Value))
             {
-                Member.Telemetry.StreamRefused(StreamRefusal.SendQueueFull);
-                Fail(to, use, seconds: 0, dial: null);
+                return stream.Connection;
             }
+
+            Member.Telemetry.StreamRefused(StreamRefusal.SendQueueFull);
+            Fail(to, purpose, seconds: 0, dial: null);
         }
+
+        return null;
     }
 
     /// <summary>Tells the member after the given seconds that a frame was not written.</summary>
@@ -121,11 +129,11 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     {
         foreach (var stream in _streams.Values.ToList())
         {
-            if (stream.Back.Connection.DedicatedTo == StreamPurpose.Watch)
+            if (stream.Back.Connection.IsWatch)
             {
                 stream.End();
             }
-            else if (stream.Connection.DedicatedTo == StreamPurpose.Watch)
+            else if (stream.Connection.IsWatch)
             {
                 stream.Back.End();
             }
@@ -263,9 +271,9 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
     }
 
     /// <summary>The frames for one address wait for the same dial, which fails once.</summary>
-    private void Fail(NodeIdentity to, StreamUse use, double seconds, DialFailure? dial)
+    private void Fail(NodeIdentity to, StreamPurpose purpose, double seconds, DialFailure? dial)
     {
-        if (use.DedicatedTo is not null)
+        if (purpose == StreamPurpose.Watch)
         {
             return;
         }
@@ -309,20 +317,20 @@ internal sealed class VirtualTransport(VirtualCluster cluster, VirtualProcess pr
             && (process.LacksDescriptors || other is { IsRunning: true, Process.LacksDescriptors: true })
         );
 
-    private VirtualStream StreamTo(VirtualProcess peer, IPEndPoint at, StreamUse use)
+    private VirtualStream StreamTo(VirtualProcess peer, IPEndPoint at, StreamPurpose purpose)
     {
         if (
-            use.DedicatedTo is null
-            && _opened.GetValueOrDefault((peer, at, use.IsNarrow)) is { Connection.IsClosed: false } open
+            purpose != StreamPurpose.Watch
+            && _opened.GetValueOrDefault((peer, at)) is { Connection.IsClosed: false } open
         )
         {
             return open;
         }
 
-        var stream = new VirtualStream(process, peer, use);
+        var stream = new VirtualStream(process, peer, purpose == StreamPurpose.Watch);
         _streams[stream.Connection] = stream;
         peer.Transport._streams[stream.Back.Connection] = stream.Back;
-        return use.DedicatedTo is not null ? stream : _opened[(peer, at, use.IsNarrow)] = stream;
+        return purpose == StreamPurpose.Watch ? stream : _opened[(peer, at)] = stream;
     }
 
     private sealed record PortCheck(IPEndPoint Port, Action<object> Ended);

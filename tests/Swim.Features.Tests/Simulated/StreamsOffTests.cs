@@ -2,27 +2,22 @@ using Swim.Caching;
 
 namespace Swim.Features.Tests.Simulated;
 
-/// <summary>R20.14: with <c>Streams</c> off, the features work as they do with TCP, and their offer fits into a datagram.</summary>
+/// <summary>R20.14: with <c>Streams</c> off, the features work as they do with TCP.</summary>
 public sealed class StreamsOffTests
 {
-    private const int ItemNeedsStream = 68;
-
     [Fact]
-    public void R20_1_A_job_waits_with_a_hint_if_no_datagram_could_carry_its_offer()
+    public void R20_1_A_job_has_one_holder_although_no_datagram_can_carry_its_offer()
     {
         var cluster = new VirtualCluster();
         var job = new VirtualJob(cluster, new ClusterJobOptions());
         var tags = new Dictionary<string, string> { ["long"] = new('x', 1000) };
-        var all = cluster.Form(3, VirtualCluster.Defaults with { Streams = false, Tags = tags }, machine =>
+        cluster.Form(3, VirtualCluster.Defaults with { Streams = false, Tags = tags }, machine =>
             machine.Application = job
         );
 
         cluster.Run(200);
 
-        Assert.Empty(job.History);
-        Assert.All(all, one =>
-            Assert.Contains(one.Parts.Diagnosis.Hints.Read(), hint => hint.Text.Contains("turn Streams on"))
-        );
+        Assert.Null(Assert.Single(job.History).CancelledAt);
     }
 
     [Fact]
@@ -66,8 +61,6 @@ public sealed class StreamsOffTests
 
         job.Runners[0].Crash();
         cluster.Within(30, () => job.History.Count == 2);
-        Assert.All(cluster.Machines, one =>
-            Assert.Equal((0, 0), (one.Messages.Dials, one.Logged(ItemNeedsStream)))
-        );
+        Assert.All(cluster.Machines, one => Assert.Equal(0, one.Messages.Dials));
     }
 }

@@ -69,7 +69,9 @@ public sealed class HandoverRequestBytesTests
     {
         var data = _asker.Member.Snapshot.Data;
 
-        var (request, equal) = Exchange(ItemComparison.Request(data, room: 16, _ => { }));
+        var (request, equal) = Exchange(
+            new(HandoverKind.Compare, ItemComparison.WriteChecksums(data, ranges: 4))
+        );
         var (_, differing) = Exchange(new(HandoverKind.Compare, new byte[16]));
 
         GoldenBytes.AssertEqual("01 00 04030201 ce5d5699 00000000 00000000 00000000", request.Content);
@@ -90,23 +92,6 @@ public sealed class HandoverRequestBytesTests
 
         // The peer passes the leave on, so its clock advances, and the first of the periods is no longer whole.
         Assert.Equal(19, _peer.Parts.Handovers.RecentLeaves.PeriodsLeft(leave));
-    }
-
-    [Fact]
-    public void Take_with_a_blank_gets_the_piece_of_that_place()
-    {
-        var blank = ItemPieces.AskFor(_asker.Member, State.Notice, room: 200).Single();
-
-        var (request, reply) = Exchange(blank);
-
-        GoldenBytes.AssertEqual("02 00 04030201 00", request.Content);
-        GoldenBytes.AssertEqual("01 0100 'a' 01000000 00000000 00", request.Items[1].Content.Span);
-        GoldenBytes.AssertEqual("02 02 04030201 01", reply.Content);
-        GoldenBytes.AssertEqual("01 0100 'a' 01000000 00000000 01", reply.Items[1].Content.Span);
-        Assert.Equal(("swim:blank", "swim:piece"), (request.Items[1].Key, reply.Items[1].Key));
-        Assert.All([request.Items[1], reply.Items[1]], item =>
-            Assert.Equal((SharedItemKind.Answer, State.Owner, 7UL), (item.Kind, item.Owner, item.Version))
-        );
     }
 
     [Fact]
@@ -180,32 +165,6 @@ public sealed class HandoverRequestBytesTests
         var (_, reply) = Exchange(new(HandoverKind.Store) { Items = [State, LongState.Notice] });
 
         GoldenBytes.AssertEqual("02 02 04030201 0200 02", reply.Content);
-    }
-
-    [Fact]
-    public void Take_of_a_piece_has_the_kind_key_length_and_offset_of_its_item()
-    {
-        var pieces = ItemPieces.Split(_asker.Member, LongState, room: 140, _ => { }).ToList();
-        var (ignored, refusal) = Exchange(pieces[0]);
-        _peer.Do(() =>
-            _peer.Member.Instance.ApplyMany([LeaveOf(_asker.Identity)], false, _peer.Member.Runtime)
-        );
-        var (_, stored) = Exchange(pieces[0]);
-        var (last, complete) = Exchange(pieces[1]);
-
-        var piece = ignored.Items[1];
-        Assert.Equal(
-            (SharedItemKind.Answer, "swim:piece", State.Owner, 9UL),
-            (piece.Kind, piece.Key, piece.Owner, piece.Version)
-        );
-        GoldenBytes.AssertEqual("02 00 04030201 00", ignored.Content);
-        GoldenBytes.AssertEqual("01 0100 'b' 64000000 00000000 00 01 02", piece.Content.Span[..15]);
-        GoldenBytes.AssertEqual("01 0100 'b' 64000000 53000000 53 54 55", last.Items[1].Content.Span[..15]);
-        GoldenBytes.AssertEqual("02 02 04030201 00", refusal.Content);
-        GoldenBytes.AssertEqual("02 02 04030201 01", stored.Content);
-        GoldenBytes.AssertEqual("02 02 04030201 02", complete.Content);
-        Assert.True(_peer.Member.Snapshot.TryGetState("b", out var whole));
-        Assert.Equal(LongState.Content.ToArray(), whole.ToArray());
     }
 
     [Fact]
@@ -292,8 +251,6 @@ public sealed class HandoverRequestBytesTests
 
             return handovers.TryIntercept(packet, runtime);
         }
-
-        public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) { }
 
         public bool TryDeferRequest(
             NodeIdentity destination,

@@ -55,7 +55,7 @@ public sealed class EventAgeBytesTests
     [Fact]
     public void R17_11_an_event_without_an_age_counts_as_new_and_is_no_longer_than_it_came()
     {
-        var item = Assert.Single(Read(Write([Restart.WithoutAge()], uptime: 1200), HostAt(100)));
+        var item = Assert.Single(Read(Write([Restart.Carrying(age: false)], uptime: 1200), HostAt(100)));
 
         Assert.Equal((0L, false), (item.Age!.AtArrival, item.CarriesAge));
     }
@@ -89,8 +89,7 @@ public sealed class EventAgeBytesTests
         Assert.Equal((AgeCarriage.Omitted, true), (age.Carriage, age.WasReady));
     }
 
-    private static HostView HostAt(long uptime) =>
-        new(_ => true, () => uptime, () => false, () => long.MaxValue);
+    private static HostView HostAt(long uptime) => new(_ => true, () => uptime, () => long.MaxValue);
 
     private static byte[] Write(SharedItem<NodeIdentity>[] items, long uptime)
     {

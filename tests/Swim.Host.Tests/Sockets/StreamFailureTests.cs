@@ -12,7 +12,7 @@ public sealed class StreamFailureTests
 
         foreach (var purpose in new[] { StreamPurpose.Announce, StreamPurpose.Exchange })
         {
-            sender.Transport.Send(late.Identity, [1], null, new(purpose));
+            sender.Transport.Send(late.Identity, [1], null, purpose);
             Assert.Equal(late.Identity, await sender.FailureAsync());
             Assert.True(sender.FailedDials.TryDequeue(out var failure));
             Assert.Equal(
@@ -53,33 +53,13 @@ public sealed class StreamFailureTests
         await using var sender = new TestStreams(new() { MaxOutgoing = 2 });
         using RawListener first = new(),
             second = new();
-        sender.Transport.Send(first.Identity, [1], null, new(StreamPurpose.Copy));
-        sender.Transport.Send(second.Identity, [2], null, new(StreamPurpose.Copy));
-        sender.Transport.Send(second.Identity, [3], null, new(StreamPurpose.Probe));
+        sender.Transport.Send(first.Identity, [1], null, StreamPurpose.Copy);
+        sender.Transport.Send(second.Identity, [2], null, StreamPurpose.Copy);
+        sender.Transport.Send(second.Identity, [3], null, StreamPurpose.Probe);
 
         using var accepted = await second.AcceptAsync();
         Assert.Equal([0, 0, 0, 1, 3], await accepted.ReadAsync(5));
         Assert.False(sender.Transport.TryTakeFailure(out _));
-    }
-
-    [Fact]
-    public async Task A_narrow_connection_is_one_of_its_own_that_both_ends_know_and_carries_long_frames()
-    {
-        Needs.Linux("a limit on the segments of TCP");
-        await using var sender = new TestStreams();
-        await using var receiver = new TestStreams();
-        var bytes = new byte[200_000];
-        Random.Shared.NextBytes(bytes);
-
-        foreach (var isNarrow in new[] { false, true })
-        {
-            sender.Transport.Send(receiver.Identity, bytes, null, new(StreamPurpose.Exchange, isNarrow));
-            var frame = await receiver.TakeAsync();
-            Assert.Equal(isNarrow, frame.Connection.IsNarrow);
-            receiver.Transport.Send(sender.Identity, frame.Data, frame.Connection);
-            frame.Return();
-            Assert.Equal(bytes, await sender.ReceiveAsync());
-        }
     }
 
     [Fact]

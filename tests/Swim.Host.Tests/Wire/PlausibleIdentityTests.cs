@@ -18,7 +18,7 @@ public sealed class PlausibleIdentityTests
         var plausible = new PlausibleIdentityCodec(clock, NodeIdentityCodec.Instance);
         var codec = new PacketCodec<NodeIdentity>(
             plausible,
-            new(plausible.IsPlausible, () => 0, () => false, () => long.MaxValue)
+            new(plausible.IsPlausible, () => 0, () => long.MaxValue)
         );
         var highest = PlausibleIdentityCodec.HighestAt(clock);
         var ids = Enumerable.Range(0, 6).Select(at => At(1, at == place ? highest + 1 : highest)).ToArray();

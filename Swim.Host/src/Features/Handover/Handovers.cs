@@ -8,8 +8,7 @@ namespace Swim.Host;
 /// <item>
 /// <c>Join</c>: <see cref="JoinHandover"/> makes a new member ready when it has all items of a member that was ready (R17.7). A <see cref="StateFetch"/> gets
 /// the items from its <see cref="StateSources"/>, by a <see cref="FollowedSync"/>. If all members are new, the <see cref="NewClusterRule"/> applies.
-/// <see cref="ContentRequests"/> paces the requests for long items, which are <see cref="MissingItems"/> until they arrive. Without a stream, long items come
-/// as <see cref="ItemPieces"/>.
+/// <see cref="ContentRequests"/> paces the requests for long items, which are <see cref="MissingItems"/> until they arrive.
 /// </item>
 /// <item>
 /// <c>Leave</c>: <see cref="LeaveHandover"/> lets a member end when a successor, a member that stays, has confirmed the leave and the items (R17.8). Each
@@ -21,8 +20,8 @@ namespace Swim.Host;
 /// (R17.9). <see cref="DownMemberPolling"/> finds that member after a partition.
 /// </item>
 /// <item>
-/// <c>Packets</c>: all parts send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> repeats requests until they are confirmed, if need be by a
-/// <see cref="UdpFallback"/>. <see cref="HandoverReceiver"/> receives the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
+/// <c>Packets</c>: all parts send with <see cref="HandoverSender"/>, and a <see cref="Transfer"/> sends the data over a stream until it is confirmed.
+/// <see cref="HandoverReceiver"/> receives the packets, and <see cref="HandoverAnswers"/> serves the requests of others.
 /// </item>
 /// </list>
 /// </para>
@@ -47,14 +46,13 @@ internal sealed class Handovers
         Sender = new(member);
         RecentLeaves = new(member);
         var contents = new ContentRequests(member, Sender);
-        var pieces = new ItemPieces(member);
         var changes = new RecentChanges(member, Sender);
         Joining = new JoinHandover(member, clock, wasReady => new StateFetch(
             member,
             Sender,
             clock,
             contents,
-            new MissingItems(member, Sender, clock, pieces),
+            new MissingItems(member),
             lifetimes,
             wasReady
         ));
@@ -68,23 +66,18 @@ internal sealed class Handovers
         );
         var news = new NewsRequests(member, Sender, Leaving);
         var polling = new DownMemberPolling(member, Sender, () => news.IsAnswered);
-        var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, pieces, Joining);
-        var receiver = new HandoverReceiver(member, Sender, answers, contents, (to, items) =>
-            Gossiped?.Invoke(to, items)
-        )
+        var answers = new HandoverAnswers(member, Sender, lifetimes, RecentLeaves, changes, Joining);
+        var receiver = new HandoverReceiver(member, Sender, answers, contents)
         {
             Replied = (Action<HandoverReply>)Joining.OnReply + Leaving.OnReply + news.OnReply,
             Refused = polling.AnswerRefusal,
             Offered = Joining.NoteOffered,
         };
-        Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, polling, pieces];
+        Features = [receiver, RecentLeaves, contents, Joining, Leaving, changes, news, polling];
 
         // The packets of foca carry no items, and so no handover.
         member.Instance.Tap = member.Guard.IsOff ? null : receiver;
     }
-
-    /// <summary>Is raised with the destination and the items of each datagram of gossip.</summary>
-    public event Action<NodeIdentity, ArraySegment<SharedItem<NodeIdentity>>>? Gossiped;
 
     public HandoverSender Sender { get; }
     public JoinHandover Joining { get; }

@@ -17,7 +17,6 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
     private static readonly TimeSpan KeptWithRoom = TimeSpan.FromHours(1);
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SlowPeriod = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan ShortLists = TimeSpan.FromMinutes(10);
 
     // Of all tries, as in a large cluster some answer is lost each time.
     private readonly HashSet<NodeIdentity> _confirmed = [];
@@ -25,7 +24,6 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
     private bool _hasAsked;
     private bool _isBehind;
     private int _tries;
-    private long _shortUntil;
 
     private bool HasRoom => member.Snapshot.StateCount <= SharedItem.MaxItems / 4;
 
@@ -78,11 +76,7 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
         }
 
         var listed = _list.Count;
-        var isLong = member.Options.Streams && member.Clock.Now >= _shortUntil;
-        _list = RemovalsFormat.Fitting(
-            _list,
-            (isLong ? SharedItem.MaxLength : member.Options.Config.MaxPacketSize) - Overhead
-        );
+        _list = RemovalsFormat.Fitting(_list, SharedItem.MaxLength - Overhead);
         _isBehind |= _list.Count < listed;
         asking.Ask(RemovalsFormat.Encode(RemovalsFormat.Confirm, _list), Answered);
         _hasAsked = true;
@@ -129,9 +123,7 @@ internal sealed class StateSweeper(HostedMember member, RemovedStates removed, Q
 
         if (_confirmed.Count < member.Snapshot.Members.Count)
         {
-            // No stream may lead to the silent member, so the next lists fit into a datagram.
-            _shortUntil = ++_tries < QuickTries ? _shortUntil : member.Clock.After(ShortLists);
-            return _tries <= QuickTries ? TimeSpan.Zero : SlowPeriod;
+            return ++_tries <= QuickTries ? TimeSpan.Zero : SlowPeriod;
         }
 
         if (_list.Count > 0)

@@ -24,8 +24,8 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
     /// <summary>Whether the datagram is sent from a new port (R16.13).</summary>
     public bool IsNewFlow { get; init; }
 
-    /// <summary>The connection to use; null to choose the connection by <see cref="Purpose"/>.</summary>
-    public StreamConnection? Connection { get; init; }
+    /// <summary>The connection to use; null to choose it by <see cref="Purpose"/>. After the sending it is the connection that has the frame.</summary>
+    public StreamConnection? Connection { get; set; }
 
     public void Send()
     {
@@ -48,7 +48,7 @@ internal sealed class PathPacket(HostedMember member, NodeIdentity to) : ISwimRu
 
     public bool TrySendOverStream(NodeIdentity destination, ReadOnlySpan<byte> data, bool isAnswer)
     {
-        member.SendFrame(destination, data, Connection, Purpose!.Value);
+        Connection = member.SendFrame(destination, data, Connection, Purpose!.Value);
         return true;
     }
 

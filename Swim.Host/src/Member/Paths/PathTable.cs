@@ -1,17 +1,5 @@
 namespace Swim.Host;
 
-/// <summary>R16.11: whether long TCP packets reach a member, as found by <see cref="LongPacketTrials"/>.</summary>
-internal enum LongPackets
-{
-    Pass,
-
-    /// <summary>The answer to a long packet is overdue. That is enough reason to avoid long packets, because avoiding them costs little.</summary>
-    SeemLost,
-
-    /// <summary>A whole trial has ended without an answer to its long Ping, although all short Pings were answered in time.</summary>
-    AreLost,
-}
-
 /// <summary>What is known of the path to one address. Only <see cref="PeerPaths"/> and its parts use this class.</summary>
 internal sealed class PeerPath(NodeIdentity peer)
 {
@@ -32,9 +20,6 @@ internal sealed class PeerPath(NodeIdentity peer)
 
     public FailedDials Dials { get; } = new();
 
-    /// <summary>Whether the latest failed dial got no answer, as opposed to being refused or rejected.</summary>
-    public bool WasIgnored { get; private set; }
-
     /// <summary>When a frame was last given to the transport.</summary>
     public long FrameSentAt { get; private set; } = -1;
 
@@ -49,11 +34,6 @@ internal sealed class PeerPath(NodeIdentity peer)
     /// errors, and so leaves most packets of a busy sender unanswered.
     /// </summary>
     public bool IsTcpRejected { get; private set; }
-
-    public LongPackets LongPackets { get; private set; }
-
-    /// <summary>The earliest time of another trial of long packets.</summary>
-    public long NextTrialAt { get; private set; }
 
     /// <summary>Forgets the faults of the former process if a newer process has the address.</summary>
     public void Meet(NodeIdentity process)
@@ -102,12 +82,6 @@ internal sealed class PeerPath(NodeIdentity peer)
 
     public void OnDialAnswer(bool isRejection) => IsTcpRejected = isRejection;
 
-    public void OnFailedDial(long now, bool isAnswered)
-    {
-        Dials.Add(now);
-        WasIgnored = !isAnswered;
-    }
-
     /// <summary>Returns whether a failed dial may be logged now, and allows that at most once a minute.</summary>
     public bool TryWarn(long now)
     {
@@ -115,10 +89,6 @@ internal sealed class PeerPath(NodeIdentity peer)
         _nextWarningAt = isDue ? now + TimeSpan.TicksPerMinute : _nextWarningAt;
         return isDue;
     }
-
-    public void OnVerdict(LongPackets verdict) => LongPackets = verdict;
-
-    public void OnTrialEnded(long nextTrialAt) => NextTrialAt = nextTrialAt;
 }
 
 /// <summary>The paths that have shown a fault. A path that has shown none has no entry, so a healthy cluster needs no memory here.</summary>

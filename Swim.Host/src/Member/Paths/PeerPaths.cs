@@ -1,21 +1,12 @@
 namespace Swim.Host;
 
-/// <summary>The transports that carry a packet for which the core has chosen a datagram.</summary>
-[Flags]
-internal enum Carriers
-{
-    Datagram = 1,
-    Stream = 2,
-    Both = Datagram | Stream,
-}
-
 /// <summary>What the message channel to a member has observed about TCP.</summary>
 internal enum TcpObservation
 {
     /// <summary>A connection has opened.</summary>
     Connected,
 
-    /// <summary>An open connection does not advance.</summary>
+    /// <summary>An open connection does not advance, or the channel has opened over datagrams.</summary>
     Stuck,
 
     /// <summary>Only datagrams have passed for a long time.</summary>
@@ -23,8 +14,8 @@ internal enum TcpObservation
 }
 
 /// <summary>
-/// Owns what a member knows of its paths to others: whether datagrams pass (R16.8), whether streams pass (R16.9), what a closed port proves (R16.10), and
-/// whether long packets pass (R16.11).
+/// Owns what a member knows of its paths to others: whether datagrams pass (R16.8), whether TCP passes (R16.9), and what a closed port proves (R16.10).
+/// The <see cref="Carriers"/> choose by that knowledge.
 /// <para>
 /// Only an answer by datagram shows that datagrams get to a member, because a port can be closed in one direction. A <i>TCP fallback</i> is a packet that
 /// usually is a datagram and has come over a stream. A fallback suggests that UDP between the two members is blocked. If UDP works after all, the only cost is
@@ -45,7 +36,6 @@ internal sealed class PeerPaths : Feature
 
     private readonly HostedMember _member;
     private readonly PathTable _table = new();
-    private readonly LongPacketTrials _trials;
     private readonly Watchers _watchers;
     private readonly Queue<(NodeIdentity To, StreamPurpose? Over)> _pings = [];
     private readonly HashSet<NodeIdentity> _unsent = [];
@@ -55,14 +45,16 @@ internal sealed class PeerPaths : Feature
     public PeerPaths(HostedMember member)
     {
         _member = member;
-        _trials = new(member, _table);
+        Carriers = new(member, _table);
         _watchers = new(member);
         Watch = new(member);
     }
 
     public SuccessorWatch Watch { get; }
 
-    public Feature[] Features => [this, _trials, _watchers, Watch];
+    public Carriers Carriers { get; }
+
+    public Feature[] Features => [this, Carriers, Carriers.Datagrams, _watchers, Watch];
 
     /// <summary>Whether no datagram has come for a long time. The others may also be gone, or cut off.</summary>
     public bool HearsNoDatagrams => !HeardDatagramShortlyBefore(Now);
@@ -106,10 +98,10 @@ internal sealed class PeerPaths : Feature
         }
         else if (observation == TcpObservation.Stuck)
         {
-            _trials.BeginTrialIfDue(other);
+            Carriers.Check(other);
         }
 
-        _trials.RepeatVerdict(other);
+        Carriers.RepeatChoice(other);
     }
 
     /// <summary>R16.10: records whether a firewall rejects TCP to an address.</summary>
@@ -149,7 +141,7 @@ internal sealed class PeerPaths : Feature
             return;
         }
 
-        path.OnFailedDial(Now, isAnswered: failure.End is DialEnd.Refused or DialEnd.Rejected);
+        path.Dials.Add(Now);
 
         if (failure.Purpose != StreamPurpose.Copy && path.TryWarn(Now))
         {
@@ -169,12 +161,12 @@ internal sealed class PeerPaths : Feature
     /// <summary>Records a packet that the instance has accepted. The connection is null for a datagram.</summary>
     public void NotePacket(ReadOnlySpan<byte> packet, StreamConnection? connection)
     {
-        if ((connection is null && _table.IsEmpty) || SigningCodec.HeaderOf(packet) is not { } header)
+        if ((connection?.IsOfDatagrams ?? _table.IsEmpty) || SigningCodec.HeaderOf(packet) is not { } header)
         {
             return;
         }
 
-        if (connection is { DedicatedTo: StreamPurpose.Watch })
+        if (connection is { IsWatch: true })
         {
             Watch.OnAnswer(header.Source, connection);
         }
@@ -193,33 +185,6 @@ internal sealed class PeerPaths : Feature
         {
             path.OnDatagramAnswer(quietUntil: _member.Clock.After(_member.Options.Config.ProbeRtt));
         }
-    }
-
-    /// <summary>R16.8: returns the transports for a packet for which the core has chosen a datagram.</summary>
-    public Carriers CarriersOf(NodeIdentity to, ReadOnlySpan<byte> packet)
-    {
-        var path = _table.Find(to);
-        var isDoubted = path is { TcpFallbacks: > 0 } or { IsSilent: true };
-
-        if (
-            !(isDoubted || (HearsOnlyStreams && (_member.IsDefunct || _member.IsActive(to))))
-            || !_member.CanDoWithoutDatagrams
-            || SigningCodec.HeaderOf(packet) is not { Kind: var kind }
-        )
-        {
-            return Carriers.Datagram;
-        }
-
-        // An answer uses the transport of its request, and a sync uses datagrams only after its stream has failed.
-        if (IsAnswer(kind) || kind == MessageKind.SyncDigest)
-        {
-            return Carriers.Datagram;
-        }
-
-        // If a datagram with the leave overtook earlier copies, the receiver would refuse those as packets of a member that is Down.
-        return _member.IsDefunct && path is { IsSilent: false } && !PassesDatagrams(to)
-            ? Carriers.Stream
-            : Carriers.Both;
     }
 
     /// <summary>R16.9: returns whether a frame may open a connection now. If not, the frame of an exchange is reported as failed a moment later.</summary>
@@ -247,16 +212,6 @@ internal sealed class PeerPaths : Feature
 
     /// <summary>Whether the latest attempt to connect to that member has failed.</summary>
     public bool FailsToDial(NodeIdentity other) => _table.Find(other) is { Dials.Any: true };
-
-    /// <summary>Whether a dial is likely to get no answer, so that a sync should not wait for it.</summary>
-    public bool IgnoresDials(NodeIdentity other) =>
-        _table.Find(other) is { Dials.Any: true, WasIgnored: true };
-
-    /// <inheritdoc cref="LongPacketTrials.NoteRequest"/>
-    public void NoteRequest(NodeIdentity to) => _trials.NoteRequest(to);
-
-    public LongPackets LongPacketsTo(NodeIdentity other) =>
-        _table.Find(other)?.LongPackets ?? LongPackets.Pass;
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
@@ -293,10 +248,10 @@ internal sealed class PeerPaths : Feature
 
         NodeIdentity[] unsent = [.. _unsent];
         _unsent.Clear();
-        Array.ForEach(unsent, _member.ReportFailedStream);
+        Array.ForEach(unsent, Carriers.OnTcpFailed);
     }
 
-    private static bool IsAnswer(MessageKind kind) =>
+    public static bool IsAnswer(MessageKind kind) =>
         kind is MessageKind.Ack or MessageKind.Feed or MessageKind.SyncRecords;
 
     /// <summary>Returns whether packets of this kind use streams on a healthy network too.</summary>
@@ -324,8 +279,17 @@ internal sealed class PeerPaths : Feature
     private void NoteFrame(in PacketHeader<NodeIdentity> header, StreamConnection connection)
     {
         _lastFrameAt = Now;
-        var isOfTrial = _trials.TryHandle(header, connection);
-        var isFallback = !isOfTrial && !IsExchange(header.Kind) && _member.IsActive(header.Source);
+
+        // A member that has left gets a TurnUndead in place of an Ack.
+        var isCheck =
+            header is { Kind: MessageKind.Ping or MessageKind.Ack, ProbeNumber: PeerCarrier.PingNumber }
+            || (header.Kind == MessageKind.TurnUndead && !connection.IsIncoming);
+        var isFallback = !isCheck && !IsExchange(header.Kind) && _member.IsActive(header.Source);
+
+        if (!connection.IsIncoming)
+        {
+            Carriers.OnTcpAnswer(header.Source, isConfirmation: isCheck);
+        }
 
         if ((isFallback ? _table.FindOrAdd(header.Source) : _table.Find(header.Source)) is not { } path)
         {

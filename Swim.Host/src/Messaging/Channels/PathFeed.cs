@@ -1,15 +1,14 @@
 namespace Swim.Host;
 
-/// <summary>Tells the messenger which paths lose long packets (R16.11).</summary>
+/// <summary>Tells the messenger to which peers TCP stalls (R16.11).</summary>
 /// <param name="post">Queues an action for the messenger. The actions run in order.</param>
-internal sealed class PathFeed(HostedMember member, Action<Action<Messenger>> post) : Feature
+internal sealed class PathFeed(Action<Action<Messenger>> post) : Feature
 {
     public override void Noticed(Finding finding)
     {
-        if (finding is Finding.LongPacketsJudged judged)
+        if (finding is Finding.CarrierChosen chosen)
         {
-            var avoidsTcp = judged.AreLost && member.Paths.PassesDatagrams(judged.Member);
-            post(messenger => messenger.Dialer.AvoidTcp(judged.Member, avoidsTcp));
+            post(messenger => messenger.Dialer.AvoidTcp(chosen.Member, chosen.AvoidsTcp));
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
         {
             socket.OnSegment(segment);
         }
-        else if (segment.Kind == SegmentKind.Open && !segment.Sender.HasSameAddress(state.Own.Identity))
+        else if (segment.Kind == SegmentKind.Open)
         {
             var connection = new ChannelConnection(isOwn: false, state.Now);
             socket = new DatagramSocket(Port, connection, state.Own, segment.Sender, segment.Id);
@@ -123,9 +123,12 @@ internal sealed class ChannelDialer(Messenger messenger, MessengerState state)
     {
         channel.Dials.ConnectionOpened(channel.Connection!.UsesDatagrams, state.Now);
 
-        if (!channel.Connection.UsesDatagrams)
+        if (state.Own!.HasTcp)
         {
-            state.Effects.NoteTcp(channel.Peer.Identity, TcpObservation.Connected);
+            var observation = channel.Connection.UsesDatagrams
+                ? TcpObservation.Stuck
+                : TcpObservation.Connected;
+            state.Effects.NoteTcp(channel.Peer.Identity, observation);
         }
 
         ForgetTrial(channel);

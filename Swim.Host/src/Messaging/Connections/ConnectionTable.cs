@@ -16,6 +16,9 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
 
     private const int MaxHandshakeDoublings = 3;
 
+    // With their headers, this many bytes pass every network that carries IPv6.
+    private const int ShortPacketBytes = 1000;
+
     private readonly HashSet<ChannelConnection> _connections = [];
     private readonly List<ChannelConnection> _unproved = [];
     private long _heartbeatAt;
@@ -142,7 +145,7 @@ internal sealed class ConnectionTable(Messenger messenger, MessengerState state)
     private void ReportIfStuck(ChannelConnection connection, int connections)
     {
         var outbox = connection.Channel!.Outbox;
-        var mayHang = !connection.UsesDatagrams && outbox.Bytes > StreamConnection.NarrowBytes;
+        var mayHang = !connection.UsesDatagrams && outbox.Bytes > ShortPacketBytes;
         var waited = connection.Oldest.Record == outbox.First ? connection.Oldest.Heartbeats : 0;
         connection.Oldest = (outbox.First, mayHang ? waited + 1 : 0);
 

@@ -16,7 +16,7 @@ internal enum SegmentKind : byte
     Close,
 }
 
-/// <summary>One datagram of a channel's connection where TCP does not pass (R20.14). It travels in the envelope of a packet.</summary>
+/// <summary>One datagram of a channel or a stream where TCP does not work (R20.14). It travels in the envelope of a packet.</summary>
 /// <param name="Kind">The kind of the segment.</param>
 /// <param name="Sender">The process that has sent the segment.</param>
 /// <param name="Id">The random number that the opener has given to the connection.</param>
@@ -40,14 +40,21 @@ internal readonly record struct ChannelSegment(SegmentKind Kind, NodeIdentity Se
 
     public ReadOnlyMemory<byte> Bytes { get; init; }
 
+    /// <summary>Whether the segment belongs to a stream of membership (R16.11). The id and the token of a stream are even, and those of a channel are odd.</summary>
+    public bool IsOfStream => ulong.IsEvenInteger(Id);
+
+    /// <summary>Whether the acceptor has taken the connection for the kind that its id names.</summary>
+    public bool HasFittingToken => Token != 0 && ulong.IsEvenInteger(Token) == IsOfStream;
+
     /// <summary>
     /// Returns a random number that no other machine can guess, and that is not 0. It comes from a GUID, because the system's cryptography library is
     /// large.
     /// </summary>
-    public static ulong DrawNumber()
+    public static ulong DrawNumber(bool isOfStream = false)
     {
         var random = Guid.NewGuid().ToByteArray();
-        return (BitConverter.ToUInt64(random) ^ BitConverter.ToUInt64(random, sizeof(ulong))) | 1;
+        var odd = (BitConverter.ToUInt64(random) ^ BitConverter.ToUInt64(random, sizeof(ulong))) | 3;
+        return isOfStream ? odd - 1 : odd;
     }
 
     /// <summary>Returns how many bytes of the connection fit into one segment of this sender.</summary>

@@ -3,24 +3,7 @@ namespace Swim.Host.Tests.Simulated;
 /// <summary>A member warns of a setup in which data silently misses it.</summary>
 public sealed class SetupWarningTests
 {
-    private const int ItemNeedsStream = 68;
     private const int NameIsShared = 69;
-
-    [Theory]
-    [InlineData(false, 1200, 1)]
-    [InlineData(false, 1000, 0)]
-    [InlineData(true, 1200, 0)]
-    public void A_member_warns_once_of_a_value_that_needs_a_stream(bool hasStreams, int length, int warnings)
-    {
-        var cluster = new VirtualCluster();
-        var all = cluster.Form(2, VirtualCluster.Defaults with { Streams = hasStreams });
-
-        all[0].SetState("key", new byte[length]);
-        cluster.Run(300);
-
-        Assert.Equal(warnings, all[1].Logged(ItemNeedsStream));
-        Assert.Equal(warnings == 0, all[1].Member.Snapshot.TryGetState("key", out _));
-    }
 
     [Theory]
     [InlineData(30, 0)]

@@ -110,12 +110,11 @@ public sealed class JoinHandoverTests
     [Fact]
     public void R17_7_a_member_gives_a_long_value_that_no_path_carries_up_after_AloneAfter_and_names_it()
     {
-        // These datagrams are too short for the pieces of a value.
-        var options = Defaults with { Config = Defaults.Config with { MaxPacketSize = 200 } };
-        var first = _cluster.Start(options);
+        _cluster.NeedTcp();
+        var first = _cluster.Start();
         first.SetState("key", new byte[2000]);
         first.RejectsTcp = true;
-        var second = _cluster.Start(options with { AloneAfter = TimeSpan.FromSeconds(10) }, first);
+        var second = _cluster.Start(Defaults with { AloneAfter = TimeSpan.FromSeconds(10) }, first);
 
         // Short values keep arriving, which is no progress.
         Enumerable.Range(1, 20).ToList().ForEach(at => _cluster.After(at, () => first.SetState($"{at}", 1)));

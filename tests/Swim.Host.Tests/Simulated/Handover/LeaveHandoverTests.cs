@@ -5,7 +5,6 @@ public sealed class LeaveHandoverTests
 {
     private const int KnowsNoMember = 14;
     private const int LeaveUnconfirmed = 66;
-    private const int ItemNeedsStream = 68;
 
     private readonly VirtualCluster _cluster = new() { ChecksSteps = true };
 
@@ -30,14 +29,14 @@ public sealed class LeaveHandoverTests
     }
 
     [Fact]
-    public void R17_8_a_member_without_streams_warns_at_once_of_a_value_that_needs_one()
+    public void R17_8_a_member_whose_TCP_is_off_hands_a_long_value_over_at_once()
     {
         var all = _cluster.Form(2, Defaults with { Streams = false });
         all[0].SetState("long", new byte[3000]);
 
         Assert.InRange(Stop(all[0]), 0, 0.05);
 
-        Assert.Contains("'long'", Assert.Single(all[0].Process.Log.Entries(ItemNeedsStream)).Message);
+        Assert.True(all[1].Member.Snapshot.TryGetState("long", out _));
     }
 
     [Fact]

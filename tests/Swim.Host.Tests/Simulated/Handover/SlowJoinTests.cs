@@ -96,16 +96,13 @@ public sealed class SlowJoinTests
     }
 
     [Fact]
-    public void R17_7_a_member_without_streams_does_not_wait_for_long_values_and_names_them()
+    public void R17_7_a_member_whose_TCP_is_off_gets_all_long_values()
     {
         var next = _cluster.Start(Defaults with { Streams = false }, _old);
 
         _cluster.Within(3, () => next.Process.IsReady);
 
-        Assert.Contains(
-            $"({Values} in all",
-            Assert.Single(next.Process.Log.Entries(TestLog.JoinIncomplete)).Message
-        );
+        Assert.Equal(Values, next.Member.Snapshot.StateCount);
     }
 
     [Fact]

@@ -1,9 +1,11 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R16.9: what follows from a stream that could not be connected.</summary>
+/// <summary>R16.9: what follows from a stream that could not be connected, where no stream of datagrams takes its place.</summary>
 public sealed class FailedStreamTests : PathTest
 {
     private const int Unreachable = 50;
+
+    public FailedStreamTests() => Cluster.NeedTcp();
 
     [Theory]
     [InlineData(true)]
@@ -66,20 +68,15 @@ public sealed class FailedStreamTests : PathTest
     }
 
     [Fact]
-    public void R16_9_A_sync_continues_by_datagrams_at_once_while_the_stream_is_paused_or_gets_no_answer()
+    public void R16_9_A_sync_continues_by_datagrams_after_a_probe_period()
     {
         var all = Cluster.Form(2);
         Cluster.Network.HasStreams = false;
         Sync(all[0], all[1]);
-        Cluster.Run(2.002);
 
-        foreach (var wait in new[] { 0, 5 })
-        {
-            Cluster.Run(wait);
-            Sync(all[0], all[1]);
-            Cluster.Run(0.005);
-            Assert.False(all[0].Member.Snapshot.TryGetSyncPeer(out _));
-        }
+        Cluster.Run(Defaults.Config.ProbePeriod.TotalSeconds + 0.01);
+
+        Assert.False(all[0].Member.Snapshot.TryGetSyncPeer(out _));
     }
 
     [Fact]

@@ -25,20 +25,21 @@ public sealed class LongPacketTests : PathTest
         Assert.Contains("MTU", Assert.Single(next.Process.Log.Entries(TestLog.Hint)).Message);
     }
 
-    /// <summary>The tunnel exists only during one trial, which tests a path with a long Ping. That Ping is lost, as can also happen by chance.</summary>
+    /// <summary>The tunnel exists only until datagrams have taken over. A firewall that cuts one connection looks the same.</summary>
     [Fact]
-    public void R16_11_One_failed_trial_gives_no_hint()
+    public void R16_11_One_stall_gives_no_hint()
     {
         var seed = Cluster.Start();
         seed.SetState("long", new byte[30_000]);
         Cluster.MaxPacketBytes = Disturbances.TunnelBytes;
         var next = Cluster.Start(null, seed);
-        Cluster.Within(6, () => next.Member.Paths.LongPacketsTo(seed.Identity) == LongPackets.AreLost);
+        Cluster.Within(1, () => next.Member.Paths.Carriers.OnDatagrams == 1);
+        Cluster.Run(4.9);
 
         Cluster.MaxPacketBytes = null;
         Cluster.Run(2 * RetrialSeconds);
 
-        Assert.Equal(LongPackets.Pass, next.Member.Paths.LongPacketsTo(seed.Identity));
+        Assert.Equal(0, next.Member.Paths.Carriers.OnDatagrams);
         Assert.All([seed, next], one => Assert.Empty(one.Process.Log.Entries(TestLog.Hint)));
     }
 
@@ -120,19 +121,6 @@ public sealed class LongPacketTests : PathTest
         Assert.Empty(all[0].Messages.Sockets);
     }
 
-    [Fact]
-    public void R16_11_Long_values_pass_a_tunnel_without_datagrams_too()
-    {
-        Cluster.MaxPacketBytes = Disturbances.TunnelBytes;
-        Cluster.BlocksDatagrams = true;
-        var seed = Cluster.Start();
-        seed.SetState("long", new byte[30_000]);
-
-        var next = Cluster.Start(null, seed);
-
-        Cluster.Within(5, () => Has(next, "long"));
-    }
-
     [Theory]
     [InlineData("nothing")]
     [InlineData("stall")]
@@ -155,7 +143,7 @@ public sealed class LongPacketTests : PathTest
                 entry.Message.Contains("MTU")
             )
         );
-        Assert.Equal(fault != "nothing", Frames(StreamPurpose.Trial, all) > 0);
+        Assert.All(all, one => Assert.Equal(0, one.Member.Paths.Carriers.OnDatagrams));
     }
 
     /// <summary>One long call, and then two short ones a second for a minute. Each has five seconds.</summary>

@@ -28,7 +28,7 @@ public sealed class EventAgeTests
     }
 
     [Fact]
-    public void R17_11_a_new_member_without_streams_gets_no_copy_of_an_event_that_fills_a_datagram()
+    public void R17_11_a_new_member_without_TCP_gets_no_earlier_event_that_fills_a_datagram()
     {
         var all = _cluster.Form(2);
         _cluster.Run(5);
@@ -43,16 +43,14 @@ public sealed class EventAgeTests
         Assert.Empty(late.Process.Published);
     }
 
-    /// <summary>Without streams, only gossip without the age can bring an event that fills a datagram.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void R17_11_a_member_without_streams_passes_on_what_it_published_while_cut_off(bool areOff)
+    public void R17_11_a_member_without_TCP_passes_on_what_it_published_while_cut_off(bool areOff)
     {
         _cluster.Network.HasStreams = false;
         var all = _cluster.Form(3, Defaults with { Streams = !areOff });
         var publisher = all[2];
-        _cluster.Within(10, () => publisher.Member.Metadata.LacksStreams);
         _cluster.Split(publisher);
         _cluster.Within(60, () => publisher.Member.Snapshot.Members.Count == 0);
         publisher.Do(() => publisher.Member.Writes.Publish("deploy", new byte[1100]));
@@ -134,7 +132,7 @@ public sealed class EventAgeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void R17_11_an_event_that_fills_a_datagram_reaches_the_only_member_without_streams(bool areOff)
+    public void R17_11_an_event_that_fills_a_datagram_reaches_the_only_member_without_TCP(bool areOff)
     {
         var all = _cluster.Form(2);
         var last = _cluster.Start(Defaults with { Streams = !areOff }, all[0]);
@@ -143,13 +141,13 @@ public sealed class EventAgeTests
 
         all[0].Do(() => all[0].Member.Writes.Publish("deploy", new byte[1100]));
 
-        _cluster.Within(0.3, () => last.Process.Published.Count == 1);
+        _cluster.Within(0.5, () => last.Process.Published.Count == 1);
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void R17_11_an_event_that_fills_a_datagram_arrives_without_streams(bool areOff)
+    public void R17_11_an_event_that_fills_a_datagram_arrives_without_TCP(bool areOff)
     {
         _cluster.Network.HasStreams = false;
         var all = _cluster.Form(2, Defaults with { Streams = !areOff });

@@ -9,12 +9,7 @@ internal sealed class EventHistory(FaultRun run)
     // An age does not count the time in which its packet is under way, which is at most this on a healthy network.
     private const double TransitSeconds = 0.1;
 
-    // R17.11: an event of this length fits into a datagram only without its age, and such a copy is sent for this long.
-    private const int AgelessBytes = 1100;
-    private const double AgelessSeconds = 3;
-    private const double FreshSeconds = 60;
-
-    // R16.12: a sync carries a content of up to this length. A longer content that gossip has missed comes only over TCP.
+    // R16.12: a sync carries a content of up to this length. A longer content that gossip has missed comes only over a stream.
     private const int SyncedBytes = 1024;
 
     // The manual promises the missed events to a member that was cut off for less than this time.
@@ -47,7 +42,6 @@ internal sealed class EventHistory(FaultRun run)
             if (item.Kind == SharedItemKind.Event && _events.TryGetValue(item.Key, out var published))
             {
                 published.Holders.TryAdd(process, (process.Identity, Now));
-                NoteAgelessGossip(process, published);
                 CheckAge(process, published);
             }
         };
@@ -63,7 +57,6 @@ internal sealed class EventHistory(FaultRun run)
         {
             Holders = { [publisher] = (publisher.Identity, Now) },
         };
-        NoteAgelessGossip(publisher, _events[name]);
     }
 
     public void CheckAll()
@@ -71,15 +64,6 @@ internal sealed class EventHistory(FaultRun run)
         foreach (var published in _events.Values)
         {
             CheckReaders(published);
-        }
-    }
-
-    /// <summary>R17.11: a member that has no stream when it gets such an event gossips it without its age, for as long as it is fresh there.</summary>
-    private void NoteAgelessGossip(VirtualProcess holder, Publication published)
-    {
-        if (published.Length == AgelessBytes && holder.Member.Metadata.LacksStreams)
-        {
-            published.CountsAsNewUntil = Now + FreshSeconds;
         }
     }
 
@@ -92,35 +76,28 @@ internal sealed class EventHistory(FaultRun run)
             .Timeline.During(DelaysPackets, published.At, Now)
             .Sum(fault => Math.Min(fault.RecoveredAt, Now) - Math.Max(fault.From, published.At));
 
-        if (
-            reader.StartedAt
-            > published.CountsAsNewUntil
-                + (published.Length == AgelessBytes ? AgelessSeconds : TransitSeconds)
-                + delay
-        )
+        if (reader.StartedAt > published.At + TransitSeconds + delay)
         {
             var failure = $"Old event: {reader} has got {published}";
             run.Cluster.After(0, () => Assert.Fail(failure));
         }
     }
 
-    /// <summary>Whether TCP is broken at the end of the minute in which an event is fresh, so that a long content cannot be fetched.</summary>
-    private bool LacksTcp(Publication published, VirtualProcess holder, VirtualProcess reader) =>
-        run
-            .Timeline.During(Harm.BrokenTcp, published.At + 45, published.At + 60)
-            .Any(fault => fault.Hits(holder, reader));
+    /// <summary>Whether no stream passes at the end of the minute in which an event is fresh, so that a long content cannot be fetched.</summary>
+    private bool LacksStream(Publication published, VirtualProcess holder, VirtualProcess reader) =>
+        StreamOutages(published, holder, reader, published.At + 45, published.At + 60).Any();
 
-    /// <summary>The faults that keep the content of a long event from passing between two processes. Datagrams are no substitute for TCP there.</summary>
-    private IEnumerable<InjectedFault> TcpOutages(
+    /// <summary>The faults that keep the content of a long event from passing between two processes: those of TCP, where UDP is blocked too.</summary>
+    private IEnumerable<InjectedFault> StreamOutages(
         Publication published,
         VirtualProcess one,
         VirtualProcess other,
-        double until,
-        int longestWithoutTcp
+        double from,
+        double until
     ) =>
-        run
-            .Timeline.During(Harm.BrokenTcp, published.At, until)
-            .Where(fault => published.Length > longestWithoutTcp && fault.Hits(one, other));
+        published.Length > SyncedBytes && run.Timeline.During(Harm.NoDatagrams, from, until).Any()
+            ? run.Timeline.During(Harm.BrokenTcp, from, until).Where(fault => fault.Hits(one, other))
+            : [];
 
     /// <summary>A publisher that stops leaves its event to a successor, which may be any member.</summary>
     private List<VirtualProcess> CarriersOf(Publication published) =>
@@ -138,12 +115,12 @@ internal sealed class EventHistory(FaultRun run)
                     published.At + WriteHistory.SpreadSeconds,
                     WriteHistory.SpreadSeconds
                 )
-                || TcpOutages(
+                || StreamOutages(
                         published,
                         carrier,
                         reader,
-                        published.At + WriteHistory.SpreadSeconds,
-                        AgelessBytes
+                        published.At,
+                        published.At + WriteHistory.SpreadSeconds
                     )
                     .Any()
             );
@@ -157,7 +134,7 @@ internal sealed class EventHistory(FaultRun run)
         var (from, until) = (published.At, published.Holders[holder].Since);
         var dueAt = until + WriteHistory.SpreadSeconds;
         var cuts = run.Timeline.Between(holder, reader, published.At, Now).ToList();
-        var outages = TcpOutages(published, holder, reader, Now, SyncedBytes).ToList();
+        var outages = StreamOutages(published, holder, reader, published.At, Now).ToList();
 
         foreach (var fault in run.Timeline.Faults)
         {
@@ -186,7 +163,7 @@ internal sealed class EventHistory(FaultRun run)
     private bool IsOwedAfterCut(Publication published, VirtualProcess reader) =>
         published.Holders.Any(holder =>
             holder.Key != reader
-            && !(published.Length > SyncedBytes && LacksTcp(published, holder.Key, reader))
+            && !LacksStream(published, holder.Key, reader)
             && DueAt(published, holder.Key, reader) is { } dueAt
             && StaysUntil(holder.Key, holder.Value.Identity, dueAt)
             && StaysUntil(reader, published.Readers[reader], dueAt)
@@ -204,9 +181,7 @@ internal sealed class EventHistory(FaultRun run)
                 LeftAt.GetValueOrDefault(identity, Now) > published.At + WriteHistory.SpreadSeconds;
             var isDisturbed = IsDisturbed(published, reader);
             var isOwed = isDisturbed && IsOwedAfterCut(published, reader);
-            var isExcused =
-                (isDisturbed && !isOwed)
-                || (published.Length > AgelessBytes && LacksTcp(published, published.Publisher, reader));
+            var isExcused = (isDisturbed && !isOwed) || LacksStream(published, published.Publisher, reader);
             OwedAfterCut += isOwed && !isExcused ? 1 : 0;
 
             Assert.True(
@@ -228,9 +203,6 @@ internal sealed class EventHistory(FaultRun run)
     {
         /// <summary>The members that have received the event, with their identities and the time of receipt.</summary>
         public Dictionary<VirtualProcess, (NodeIdentity Identity, double Since)> Holders { get; } = [];
-
-        /// <summary>The last time at which a member may take the event for one that has just been published.</summary>
-        public double CountsAsNewUntil { get; set; } = At;
 
         public override string ToString() =>
             $"'{Name}' of {Length} bytes, which {Publisher} published at {At:0.000} s";

@@ -18,20 +18,15 @@ public sealed class EventHistoryTests
         Assert.Equal(isFound, FindsLoss(cut, length: 1, crashesAfter: crashes ? 1 : null));
     }
 
-    /// <summary>TCP is dropped until 39 seconds after the publication. A short event needs no TCP.</summary>
+    /// <summary>TCP is dropped until 39 seconds after the publication. No event needs TCP.</summary>
     [Theory]
-    [InlineData(9000, null, true)]
-    [InlineData(9000, 30, false)]
-    [InlineData(9000, 60, true)]
-    [InlineData(1, 30, true)]
-    public void The_checker_finds_the_loss_of_a_long_event_unless_its_publisher_has_ended_before_TCP_returned(
-        int length,
-        int? crashesAfter,
-        bool isFound
-    )
+    [InlineData(9000, null)]
+    [InlineData(9000, 30)]
+    [InlineData(1, 30)]
+    public void The_checker_finds_the_loss_of_an_event_while_TCP_is_dropped(int length, int? crashesAfter)
     {
         Fault outage = new(1, TransportFaults.DroppedTcp, At: 15, Seconds: 45, RandomSeed: 1);
-        Assert.Equal(isFound, FindsLoss(outage, length, crashesAfter));
+        Assert.True(FindsLoss(outage, length, crashesAfter));
     }
 
     /// <summary>One of two members publishes an event at the second 21, and the test hides that event from the other member.</summary>

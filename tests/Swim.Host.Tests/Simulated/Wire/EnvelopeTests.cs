@@ -45,6 +45,9 @@ public sealed class EnvelopeTests
         void AssertRefused()
         {
             var (handled, refused) = (Handled(), all.Sum(one => one.Refused(SwimError.Replayed)));
+
+            // A copy can make its receiver ask for a proof, and the sender refuses that question as too late.
+            _cluster.Tap = (_, _, bytes) => refused += bytes[Envelope.TagSize] == Envelope.HelloKind ? 1 : 0;
             capture.ForEach(copy => copy.To.Receive(copy.Bytes, stranger));
             Assert.Equal(handled, Handled());
 

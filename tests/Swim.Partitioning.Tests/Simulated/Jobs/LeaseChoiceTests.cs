@@ -202,14 +202,17 @@ public sealed class LeaseChoiceTests
     [Fact]
     public void The_origin_yields_to_tags_that_need_its_room()
     {
-        var options = Defaults with { Streams = false };
-        var machine = _cluster.Add(options);
+        var machine = _cluster.Add();
         machine.Attach = process => LeaseChoice.Announce(process.Context, "Shop");
         machine.Start();
         _cluster.Run(1);
         Assert.NotNull(OriginOf(machine));
 
-        machine.Tag(("long", new string('x', 890)));
+        // The longest tag that is accepted.
+        Assert.Contains(Enumerable.Range(0, 200), less =>
+            Record.Exception(() => machine.Tag(("long", new string('x', SharedItem.MaxLength - less))))
+                is null
+        );
 
         Assert.Null(OriginOf(machine));
     }

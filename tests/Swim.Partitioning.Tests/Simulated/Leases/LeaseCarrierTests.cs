@@ -106,7 +106,7 @@ public sealed class LeaseCarrierTests : LeasedCluster
     }
 
     [Fact]
-    public void Without_TCP_the_aliases_of_many_jobs_yield_until_a_stream_passes()
+    public void Without_TCP_many_jobs_keep_their_aliases_and_one_holder()
     {
         Cluster.Network.HasStreams = false;
         VirtualJob[] jobs =
@@ -121,15 +121,8 @@ public sealed class LeaseCarrierTests : LeasedCluster
         Cluster.Within(30, () => Array.TrueForAll(jobs, job => job.History.Count == 1));
         all[0].Crash();
         Cluster.Within(10, () => Array.TrueForAll(jobs, job => job.History.Count == 2));
-        Assert.False(HasAlias(all[1]));
 
-        Cluster.Network.HasStreams = true;
-        Cluster.Start(null, all[1]);
-        Cluster.Within(10, () => HasAlias(all[1]));
-
-        bool HasAlias(VirtualMachine one) =>
-            one
-                .Member.Snapshot.GetMetadata(one.Identity)
-                .Offer.Subscriptions.ContainsKey(jobs[0].Identity.LeaseName);
+        var offer = all[2].Member.Snapshot.GetMetadata(all[1].Identity).Offer;
+        Assert.All(jobs, job => Assert.Contains(job.Identity.LeaseName, offer.Subscriptions.Keys));
     }
 }

@@ -40,8 +40,7 @@ internal sealed class ContentRequests(HostedMember member, HandoverSender sender
             .ToList();
 
         if (
-            !member.Options.Streams
-            || awaited.Count == 0
+            awaited.Count == 0
             || _sources.Count >= MaxSources
             || _sources.Values.Sum(one => one.WaitingCount) >= MaxWaiting
         )

@@ -45,6 +45,9 @@ internal sealed class FollowedSync(HandoverSender sender, HandoverClock clock, N
 
     public HandoverTime BeganAt { get; } = clock.Now;
 
+    /// <summary>Whether the sync has named a value that the joining member is waiting for.</summary>
+    public bool HasNamedMissing { get; set; }
+
     public bool IsRunning => _stage < Stage.Complete;
 
     public bool IsComplete => _stage == Stage.Complete;

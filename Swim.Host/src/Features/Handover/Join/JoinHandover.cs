@@ -83,18 +83,11 @@ internal sealed class JoinHandover(
 
     public override void Accepted(ReadOnlySpan<byte> packet, PacketChannel channel)
     {
-        if (_fetch is not { } fetch)
+        if (_fetch is { } fetch)
         {
-            return;
+            fetch.FollowSync();
+            DueAt = 0;
         }
-
-        if (channel == PacketChannel.Stream)
-        {
-            fetch.NoteStream();
-        }
-
-        fetch.FollowSync();
-        DueAt = 0;
     }
 
     public void NoteOffered(Packet<NodeIdentity> packet) => _fetch?.NoteOffered(packet);

@@ -7,8 +7,7 @@ namespace Swim.Host;
 /// <para>
 /// The core syncs with the first member that answers, which may be fetching too. A sync counts if its peer was ready when the sync began, or if all members are
 /// new and this member is the oldest. That sync fixes what this member must have, so later writes do not prolong the wait. The fetch is complete once the ages
-/// of the values and the contents of the sync's notices (items without their content) have arrived. Further syncs request the missing contents, and so does
-/// <see cref="MissingItems"/> in datagrams.
+/// of the values and the contents of the sync's notices (items without their content) have arrived. Further syncs request the missing contents.
 /// </para>
 /// </summary>
 /// <remarks>The diagram at R17.7 in <c>spec/protocol.md</c> shows the normal course of the exchange.</remarks>
@@ -34,6 +33,9 @@ internal sealed class StateFetch(
 
     private readonly HandoverTime _beganAt = clock.Now;
     private readonly ulong _beganAtVersion = member.Clock.Generation;
+
+    // The sources whose latest complete sync has named no missing value.
+    private readonly HashSet<NodeIdentity> _exhausted = [];
     private long _advancedAt = member.Clock.Now;
     private FollowedSync? _latest;
     private Transfer? _ages;
@@ -69,18 +71,9 @@ internal sealed class StateFetch(
         {
             NoteProgress();
         }
-        else if (!missing.TryAccept(reply))
+        else
         {
             Sources.OnReply(reply);
-        }
-    }
-
-    /// <summary>Postpones the requests for pieces if the present packet, which came over a stream, has advanced the fetch. A stream is faster.</summary>
-    public void NoteStream()
-    {
-        if (StalledFor == TimeSpan.Zero)
-        {
-            missing.PostponePieces(PeriodsOfLostRequest * member.Options.Config.ProbePeriod);
         }
     }
 
@@ -96,6 +89,7 @@ internal sealed class StateFetch(
         )
         {
             _latest.OnRecords(packet.Sync, packet.Channel);
+            _latest.HasNamedMissing |= !_hasSyncThatCounts || packet.Items.Any(missing.IsWanted);
         }
 
         if (_hasSyncThatCounts)
@@ -152,6 +146,10 @@ internal sealed class StateFetch(
         {
             JudgeSync(complete);
         }
+        else if (_latest is { IsComplete: true, Peer: var source })
+        {
+            _ = _latest.HasNamedMissing ? _exhausted.Remove(source) : _exhausted.Add(source);
+        }
 
         // The core begins further syncs by itself while contents are missing.
         if (isSyncing && (_hasSyncThatCounts ? _latest?.Peer != peer : _latest?.IsRunning != true))
@@ -166,20 +164,12 @@ internal sealed class StateFetch(
         FollowSync();
         _hadItemsOfReady = _hadItemsOfReady || Sources.HasItemsOfReady;
 
-        // A member without streams cannot get long contents.
-        if (_hasSyncThatCounts && !(missing.Any && member.Options.Streams))
+        if (_hasSyncThatCounts && !missing.Any)
         {
             return TryCompareAges();
         }
 
-        if (_hasSyncThatCounts)
-        {
-            missing.AskForPieces(Expected);
-        }
-        else
-        {
-            _latest?.Advance();
-        }
+        _latest?.Advance();
 
         if (MayLackValues && StalledFor >= member.Options.Config.ProbeRtt)
         {
@@ -201,7 +191,7 @@ internal sealed class StateFetch(
 
     /// <summary>
     /// Returns whether the active sources keep answering, and have nothing more to give. A path that loses long datagrams can hide a sync, so the absence of a
-    /// sync counts only where TCP passes.
+    /// sync counts only where a stream passes.
     /// </summary>
     public bool AreSourcesExhausted()
     {
@@ -211,8 +201,8 @@ internal sealed class StateFetch(
         return StalledFor >= timeout
             && (
                 _hasHeardSync
-                    ? sources.TrueForAll(missing.HasAllOf)
-                    : !sources.Exists(member.Paths.FailsToDial)
+                    ? sources.TrueForAll(_exhausted.Contains)
+                    : !sources.Exists(member.Paths.Carriers.HasNoStream)
             )
             && sources.Count > 0
             && sources.TrueForAll(source => Sources.HasAnsweredFor(source, timeout));

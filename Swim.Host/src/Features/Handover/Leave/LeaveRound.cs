@@ -67,7 +67,7 @@ internal sealed class LeaveRound
     /// <summary>Whether a request of a transfer, or a question of the search, is under way to a member that still answers earlier requests.</summary>
     private bool MayBeQueued =>
         _attempts.Exists(one => IsReachable(one, Times.Handover))
-        || _search.LaggingMembers(Times.Handover).Any(other => !_member.Paths.FailsToDial(other));
+        || _search.LaggingMembers(Times.Handover).Any(other => !_member.Paths.Carriers.HasNoStream(other));
 
     /// <summary>Whether a joining member would wait for this round: it waits for a ready member's first handover, but not for later writes.</summary>
     private bool IsAwaited => _departure.WasReady && Data.IsNothingConfirmed && Data.Any;
@@ -151,7 +151,7 @@ internal sealed class LeaveRound
 
     private bool IsReachable(Attempt attempt, TimeSpan within) =>
         _departure.Clock.GetElapsedTime(attempt.HeardAt) < within
-        && !_member.Paths.FailsToDial(attempt.Requests.Peer);
+        && !_member.Paths.Carriers.HasNoStream(attempt.Requests.Peer);
 
     /// <summary>Begins a transfer, or returns null. Prefers a ready successor, because a fetching member may not have found its cluster yet.</summary>
     private Attempt? TryBeginTransfer()
@@ -211,11 +211,6 @@ internal sealed class LeaveRound
         if (!attempt.Requests.IsDone)
         {
             return null;
-        }
-
-        if (attempt.Requests.Omitted is [var item, ..])
-        {
-            Log.ItemNeedsStream(_member.Logger, item.Kind, PrintableText.Of(item.Key), item.Length);
         }
 
         if (Data.DescribeDropped() is { } dropped)
@@ -288,9 +283,7 @@ internal sealed class LeaveRound
 
         foreach (var other in silent)
         {
-            var transfer = _departure.CreateTransfer(other);
-            transfer.AddItems(items, answered: (_, _) => { });
-            transfer.SendBlindly();
+            items.ForEach(item => _sender.Send(other, 0, new(HandoverKind.Store) { Items = [item] }));
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
 
     public bool Any => ItemsOf(member.Snapshot.Data).Any() || BroadcastsOf(member.Snapshot.Data).Any();
 
-    /// <summary>The total bytes of the contents that successors have answered.</summary>
+    /// <summary>The total bytes of the contents and the notices that successors have answered.</summary>
     public long ConfirmedBytes { get; private set; }
 
     /// <summary>Returns the bytes of the contents that no other member is known to have.</summary>
@@ -76,7 +76,7 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
         }
         else
         {
-            transfer.Add(ItemComparison.Request(data, transfer.DatagramRoom, Add));
+            transfer.Add(ItemComparison.Request(data, Add));
         }
 
         void Add(IEnumerable<SharedItem<NodeIdentity>> items)
@@ -156,12 +156,13 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
     {
         List<SharedItem<NodeIdentity>> wanted = [];
         var bytes = 0L;
-        var byWhole = transfer
+        var byWhole = Transfer
             .InOrder(items)
             .ToLookup(item => item.Length <= MaxUnaskedLength || (bytes += item.Length) <= MaxUnaskedBytes);
         transfer.AddItems(byWhole[true], NoteAnswer);
         transfer.AddItems(byWhole[false].Select(item => item.Notice), (notices, lacking) =>
         {
+            ConfirmedBytes += notices.Sum(member.Instance.SizeOf);
             wanted.AddRange(lacking.Select(data.Find)!);
             _placed.UnionWith(notices.Except(lacking).Select(data.Find)!);
         });

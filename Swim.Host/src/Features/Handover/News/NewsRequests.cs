@@ -42,7 +42,7 @@ internal sealed class NewsRequests(HostedMember member, HandoverSender sender, L
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
-        if (!member.Life.Now.IsFinishing || !member.Options.Streams)
+        if (!member.Life.Now.IsFinishing)
         {
             return;
         }

@@ -9,7 +9,6 @@ internal sealed class HandoverAnswers(
     ILifetimes lifetimes,
     RecentLeaves leaves,
     RecentChanges changes,
-    ItemPieces pieces,
     JoinHandover joining
 )
 {
@@ -55,14 +54,6 @@ internal sealed class HandoverAnswers(
             HandoverKind.Status => new HandoverStatus(member.Snapshot.Data.Digest, joining.ReadyFor).Write(),
             HandoverKind.Compare => ItemComparison.Answer(member.Snapshot.Data, request.Body.Span),
             HandoverKind.Ages => AgeComparison.Answer(lifetimes, request.Body.Span),
-            HandoverKind.Store when packet.Items is [_, var piece] && ItemPieces.IsPiece(piece) =>
-            [
-                (byte)StorePiece(packet.Header.Source, piece),
-            ],
-            HandoverKind.Store when packet.Items is [_, var blank] && ItemPieces.IsBlank(blank) =>
-            [
-                (byte)ItemPieces.Receipt.Stored,
-            ],
             _ => [],
         };
 
@@ -88,9 +79,6 @@ internal sealed class HandoverAnswers(
         var data = member.Snapshot.Data;
         return item.IsNotice ? data.Lacks(item) || data.LacksContent(item) : data.Drops(item);
     }
-
-    private ItemPieces.Receipt StorePiece(NodeIdentity source, SharedItem<NodeIdentity> piece) =>
-        RecentLeaves.HasLeft(member, source) ? pieces.Store(source, piece) : ItemPieces.Receipt.Ignored;
 
     private void ApplyRecords(ArraySegment<MemberRecord<NodeIdentity>> records)
     {
@@ -181,19 +169,14 @@ internal sealed class HandoverAnswers(
     }
 
     private SharedItem<NodeIdentity>[] ItemsFor(Packet<NodeIdentity> packet, HandoverNote request) =>
-        request.Kind switch
-        {
-            _ when member.IsDefunct => [],
-            HandoverKind.News when packet.Channel == PacketChannel.Stream => ItemNews.Answer(
+        request.Kind == HandoverKind.News && packet.Channel == PacketChannel.Stream && !member.IsDefunct
+            ? ItemNews.Answer(
                 member,
                 request,
                 packet.Items,
                 sender.RoomIn(PacketChannel.Stream, packet.Header.Source)
-            ),
-            HandoverKind.Store when packet.Items is [_, var blank] && ItemPieces.IsBlank(blank) =>
-                pieces.Fill(packet.Header.Source, blank),
-            _ => [],
-        };
+            )
+            : [];
 
     /// <summary>R17.3: sends the query answer that is stored for the asker, but only over a stream, because only a stream proves who is asking.</summary>
     private void SendWaitingAnswer(Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> route)

@@ -6,13 +6,11 @@ namespace Swim.Host;
 /// Intercepts the packets of handovers before the core sees them, because the core ignores a member that has left (R9.4). Passes requests to
 /// <see cref="HandoverAnswers"/>, and replies to the handovers that wait for them.
 /// </summary>
-/// <param name="gossiped">Is called with the items of each datagram of gossip, because this class is the instance's only packet tap.</param>
 internal sealed class HandoverReceiver(
     HostedMember member,
     HandoverSender sender,
     HandoverAnswers answers,
-    ContentRequests contents,
-    Action<NodeIdentity, ArraySegment<SharedItem<NodeIdentity>>> gossiped
+    ContentRequests contents
 ) : Feature, IPacketTap<NodeIdentity>
 {
     // The handler of the present packet. It runs after the instance's step, because the instance is busy while it offers a packet.
@@ -28,9 +26,6 @@ internal sealed class HandoverReceiver(
 
     public bool TryDeferRequest(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> notices) =>
         contents.TryDefer(destination, notices);
-
-    public void OnGossip(NodeIdentity destination, ArraySegment<SharedItem<NodeIdentity>> items) =>
-        gossiped(destination, items);
 
     public bool TryIntercept(in Packet<NodeIdentity> packet, ISwimRuntime<NodeIdentity> runtime)
     {

@@ -38,8 +38,8 @@ internal sealed class HandoverSender(HostedMember member)
         return size - Instance.SizeOf(PacketOf(peer, 0, new(HandoverKind.Store))) - CountSize;
     }
 
-    /// <summary>Sends a request, and returns the channel that was chosen.</summary>
-    public PacketChannel Send(NodeIdentity peer, uint number, HandoverRequest request)
+    /// <summary>Sends a request. It is a datagram if it is short, needs no stream, and datagrams pass.</summary>
+    public void Send(NodeIdentity peer, uint number, HandoverRequest request)
     {
         if (request.Broadcasts.Length > 0)
         {
@@ -48,27 +48,15 @@ internal sealed class HandoverSender(HostedMember member)
                 ArraySegment<MemberRecord<NodeIdentity>>.Empty,
                 request.Broadcasts
             );
-            Send(broadcasts, ChannelFor(broadcasts, Instance.Config.MaxPacketSize), member.Runtime);
+            Send(broadcasts, PacketChannel.Stream, member.Runtime);
         }
 
         var packet = PacketOf(peer, number, request);
-
-        // R17.11: without a stream, an event that fills a datagram can go only without its age.
-        if (!member.Options.Streams && Instance.SizeOf(packet) > DatagramSize)
-        {
-            packet = PacketOf(
-                peer,
-                number,
-                request with
-                {
-                    Items = Array.ConvertAll(request.Items, ItemAges.WithoutAge),
-                }
-            );
-        }
-
-        var channel = request.NeedsStream ? PacketChannel.Stream : ChannelFor(packet, DatagramSize);
-        Send(packet, channel, member.Runtime);
-        return channel;
+        var needsStream =
+            request.NeedsStream
+            || Instance.SizeOf(packet) > DatagramSize
+            || !member.Paths.PassesDatagrams(peer);
+        Send(packet, needsStream ? PacketChannel.Stream : PacketChannel.Datagram, member.Runtime);
     }
 
     /// <summary>Replies over the channel of a request.</summary>
@@ -118,17 +106,6 @@ internal sealed class HandoverSender(HostedMember member)
             member.Runtime
         );
 
-    /// <summary>Sends an item as gossip does, unless it is too long for a datagram.</summary>
-    public void SendIfDatagram(NodeIdentity peer, SharedItem<NodeIdentity> item)
-    {
-        var packet = PacketOf(MessageKind.Items, peer, null, [item], []);
-
-        if (Instance.SizeOf(packet) <= DatagramSize)
-        {
-            Send(packet, PacketChannel.Datagram, member.Runtime);
-        }
-    }
-
     public void RequestContents(NodeIdentity peer, SharedItem<NodeIdentity>[] notices) =>
         Send(
             PacketOf(MessageKind.ItemRequest, peer, null, notices, []),
@@ -136,21 +113,15 @@ internal sealed class HandoverSender(HostedMember member)
             member.Runtime
         );
 
-    private PacketChannel ChannelFor(in Packet<NodeIdentity> packet, int datagramSize) =>
-        Instance.SizeOf(packet) > datagramSize || !member.Paths.PassesDatagrams(packet.Header.Destination)
-            ? PacketChannel.Stream
-            : PacketChannel.Datagram;
-
-    private void Send(in Packet<NodeIdentity> packet, PacketChannel channel, ISwimRuntime<NodeIdentity> route)
-    {
-        if (channel == PacketChannel.Datagram || member.Options.Streams)
-        {
-            Instance.Send(
-                new(packet.Header, packet.Updates, packet.Broadcasts, 0, packet.Extras, channel),
-                route
-            );
-        }
-    }
+    private void Send(
+        in Packet<NodeIdentity> packet,
+        PacketChannel channel,
+        ISwimRuntime<NodeIdentity> route
+    ) =>
+        Instance.Send(
+            new(packet.Header, packet.Updates, packet.Broadcasts, 0, packet.Extras, channel),
+            route
+        );
 
     private Packet<NodeIdentity> PacketOf(NodeIdentity peer, uint number, HandoverRequest request)
     {

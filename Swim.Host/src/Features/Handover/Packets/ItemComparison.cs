@@ -8,15 +8,13 @@ namespace Swim.Host;
 internal static class ItemComparison
 {
     /// <param name="data">The items of the member that asks.</param>
-    /// <param name="room">The bytes that a datagram has for the checksums.</param>
     /// <param name="differing">Gets the items that the other member may lack.</param>
     public static HandoverRequest Request(
         SharedData<NodeIdentity> data,
-        int room,
         Action<IEnumerable<SharedItem<NodeIdentity>>> differing
     )
     {
-        var ranges = 1 << BitOperations.Log2((uint)Math.Clamp(room / sizeof(uint), 1, DigestModule.Ranges));
+        var ranges = DigestModule.Ranges;
         return new(HandoverKind.Compare, WriteChecksums(data, ranges)) { Replied = Read };
 
         void Read(ReadOnlyMemory<byte> reply)

@@ -1,7 +1,7 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R17.7: a joining member gets long values in datagrams if no stream passes.</summary>
-public sealed class JoinWithoutStreamTests
+/// <summary>R17.7: a joining member gets long values in datagrams if TCP does not pass.</summary>
+public sealed class JoinWithoutTcpTests
 {
     private readonly VirtualCluster _cluster = new() { ChecksSteps = true };
 
@@ -56,7 +56,7 @@ public sealed class JoinWithoutStreamTests
         });
 
     [Fact]
-    public void R17_7_a_value_arrives_whole_although_it_grows_faster_than_its_pieces_travel()
+    public void R17_7_a_value_arrives_whole_although_it_grows_faster_than_it_travels()
     {
         var old = _cluster.Start();
         old.SetState("key", new byte[20_000]);
@@ -76,7 +76,7 @@ public sealed class JoinWithoutStreamTests
     }
 
     [Fact]
-    public void R17_7_a_source_that_stalls_between_two_pieces_only_delays_the_readiness()
+    public void R17_7_a_source_that_stalls_during_a_value_only_delays_the_readiness()
     {
         var (old, next) = BeginSlowFetch();
 
@@ -86,7 +86,7 @@ public sealed class JoinWithoutStreamTests
     }
 
     [Fact]
-    public void R17_7_a_source_that_leaves_between_two_pieces_hands_the_rest_over()
+    public void R17_7_a_source_that_leaves_during_a_value_hands_the_rest_over()
     {
         var (old, next) = BeginSlowFetch();
 
@@ -96,7 +96,7 @@ public sealed class JoinWithoutStreamTests
     }
 
     [Fact]
-    public void R17_7_a_member_asks_for_no_piece_while_a_slow_stream_brings_contents()
+    public void R17_7_a_member_stays_with_TCP_while_a_slow_link_brings_contents()
     {
         var old = StartWithValues();
         var next = _cluster.Add(Defaults, old);
@@ -107,29 +107,6 @@ public sealed class JoinWithoutStreamTests
 
         Assert.InRange(_cluster.Within(10, () => next.Process.IsReady), 3, 10);
         Assert.InRange(longDatagrams, 0, 20);
-    }
-
-    [Fact]
-    public void R17_8_pieces_that_overlap_leave_no_gap_in_a_value()
-    {
-        var machine = _cluster.Start();
-        var pieces = new ItemPieces(machine.Member);
-        SharedItem<NodeIdentity> item = new(
-            SharedItemKind.State,
-            "key",
-            machine.Identity,
-            1,
-            900,
-            Bytes(900)
-        );
-        var mixed = Split(room: 600).Take(1).Concat(Split(room: 300));
-
-        machine.Do(() => mixed.ToList().ForEach(one => pieces.Store(machine.Identity, one.Items[0])));
-
-        Assert.Equal(item.Content.ToArray(), ValueAt(machine, "key"));
-
-        IEnumerable<HandoverRequest> Split(int room) =>
-            ItemPieces.Split(machine.Member, item, room, _ => { });
     }
 
     private static byte[] ValueAt(VirtualMachine machine, string key)

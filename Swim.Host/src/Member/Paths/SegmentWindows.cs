@@ -32,6 +32,9 @@ internal sealed class SendWindow
     /// <summary>When the current wait for an acknowledgement began.</summary>
     public long WaitingSince { get; private set; }
 
+    /// <summary>Whether the other end has acknowledged any segment.</summary>
+    public bool HasAdvanced => _first > 0;
+
     public bool HasRoom => _entries.Count < _size;
 
     private long RetransmitTimeout =>
