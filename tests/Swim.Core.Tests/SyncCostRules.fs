@@ -85,6 +85,19 @@ let tests =
             testCase "R16.12 a member that has almost nothing gets the contents without asking"
             <| fun () -> Expect.isFalse (hasRequest (sync true (lacking (Keys - 20)))) "no request"
 
+            testCase "R16.12 states that come in bulk are not gossiped on"
+            <| fun () ->
+                let queued (edition: RuleEdition) (count: int) : int =
+                    let one, other = lacking count
+                    one.State.RuleEdition <- edition
+                    let before = one.State.Shared.Queue.Count
+                    sync true (one, other) |> ignore
+                    one.State.Shared.Queue.Count - before
+
+                Expect.equal (queued RuleEdition.Current 20) 0 "bulk"
+                Expect.equal (queued RuleEdition.Current 3) 3 "a few may be news"
+                Expect.equal (queued RuleEdition.GossipsBulk 20) 20 "the replay of an earlier release"
+
             testCase "R16.12 short values arrive without a stream"
             <| fun () -> Expect.isFalse (hasRequest (sync false (lacking 1))) "no request"
 

@@ -4,17 +4,19 @@ namespace Swim.Core
 type internal RuleEdition =
     /// All rules.
     | Current = 0uy
-    /// All rules except R14.13, so a `PingReq` says nothing about the ports of its target.
-    | NoWatch = 1uy
+    /// All rules, except that each new state is gossiped on, also if it has come in bulk (R16.12).
+    | GossipsBulk = 1uy
+    /// In addition, R14.13 is off, so a `PingReq` says nothing about the ports of its target.
+    | NoWatch = 2uy
     /// In addition, R12.15 is off, so only an `Announce` lifts the tombstone of an identity that cannot renew. R16.12 and R17.10 are off
     /// too, and every version counts from the Lamport clock.
-    | NoReadmission = 2uy
+    | NoReadmission = 3uy
     /// In addition, a `SyncRecords` always names a member that is Down in our view alone as Alive (R16.3).
-    | SecondRollCall = 3uy
+    | SecondRollCall = 4uy
     /// In addition, R14.10 and R14.11 are off, so any packet ends a roll call.
-    | FirstRollCall = 4uy
+    | FirstRollCall = 5uy
     /// In addition, R14.7 to R14.9 are off.
-    | NoRollCall = 5uy
+    | NoRollCall = 6uy
 
 [<RequireQualifiedAccess>]
 module internal RuleEdition =
@@ -24,6 +26,9 @@ module internal RuleEdition =
 
     /// Whether a sync names a member that is Down in our view alone as Suspect to a peer that lacks only such members (R16.3).
     let hasSuspectsInSyncs (edition: RuleEdition) : bool = edition < RuleEdition.SecondRollCall
+
+    /// Whether states that come in bulk are left to syncs (R16.12).
+    let hasQuietBulk (edition: RuleEdition) : bool = edition < RuleEdition.GossipsBulk
 
     /// Whether R14.13 holds.
     let hasWatch (edition: RuleEdition) : bool = edition < RuleEdition.NoWatch

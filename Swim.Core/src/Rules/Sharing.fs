@@ -190,6 +190,17 @@ module internal Sharing =
         let position = ItemTable.find step.Identities event items
         position >= 0 && not items.Rows[position].IsSpent
 
+    /// The most items in a packet that are certainly news, whatever their size.
+    [<Literal>]
+    let private MaxNews = 16
+
+    /// R16.12: whether these items have come from a sync or a handover. Gossip would need minutes for them, and would repeat what most members have.
+    let private isBulk (step: StepContext<'Id>) (items: ArraySegment<SharedItem<'Id>>) : bool =
+        items.Count > MaxNews
+        && RuleEdition.hasQuietBulk step.State.RuleEdition
+        && Seq.sumBy (fun (item: SharedItem<'Id>) -> item.Content.Length) items >
+            step.Rules.Config.MaxPacketSize
+
     /// R17: takes items that a member told us, and asks for the contents that are missing. `isJoining` tells whether they
     /// are what happened before we were there: old events are not told to the user.
     let accept
@@ -200,6 +211,7 @@ module internal Sharing =
         (items: ArraySegment<SharedItem<'Id>>)
         =
         let missing = ResizeArray()
+        let isBulk = isBulk step items
         let mutable isFull = false
 
         for index in 0 .. items.Count - 1 do
@@ -233,7 +245,7 @@ module internal Sharing =
                     else
                         keep step item
 
-                    if disseminates then
+                    if disseminates && not (isBulk && item.Kind = SharedItemKind.State) then
                         ItemQueue.enqueue step item
 
                     if not isPast then

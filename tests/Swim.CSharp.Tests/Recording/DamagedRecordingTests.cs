@@ -80,7 +80,7 @@ public sealed class DamagedRecordingTests
                     break;
                 case RecordingFormat.PreludeSize - 1:
                     Assert.Equal(
-                        $"tape is a recording of version {8 ^ flipped}; only versions 2 to 8 can be read, so open it with the release that wrote it",
+                        $"tape is a recording of version {9 ^ flipped}; only versions 2 to 9 can be read, so open it with the release that wrote it",
                         damage!.Message
                     );
                     break;

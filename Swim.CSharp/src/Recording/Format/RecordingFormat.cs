@@ -9,7 +9,7 @@ namespace Swim.Recording.Format;
 internal static class RecordingFormat
 {
     /// <summary>The version of the format that is written.</summary>
-    public const byte Version = 8;
+    public const byte Version = 9;
 
     /// <summary>The oldest version that can be read: that of members without R14.7 to R14.11.</summary>
     public const byte VersionBeforeRollCall = 2;
@@ -25,6 +25,9 @@ internal static class RecordingFormat
 
     /// <summary>The last version of members without R14.13.</summary>
     public const byte VersionBeforeWatch = 7;
+
+    /// <summary>The last version of members that gossip states which have come in bulk (R16.12).</summary>
+    public const byte VersionOfGossipedBulk = 8;
 
     /// <summary>The bytes of the magic and the version, before the first entry.</summary>
     public const int PreludeSize = 8;
@@ -57,6 +60,7 @@ internal static class RecordingFormat
             VersionOfSecondRollCall => RuleEdition.SecondRollCall,
             VersionBeforeReadmission => RuleEdition.NoReadmission,
             <= VersionBeforeWatch => RuleEdition.NoWatch,
+            VersionOfGossipedBulk => RuleEdition.GossipsBulk,
             _ => RuleEdition.Current,
         };
 }

@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R16.12: the traffic of a stop follows what has changed, and not the size of the state.</summary>
+/// <summary>R16.12: the traffic of a stop and after a join follows what has changed, and not the size of the state.</summary>
 public sealed class StateCostTests
 {
     private const int Settled = 3000;
@@ -35,6 +35,27 @@ public sealed class StateCostTests
         Assert.Equal(Settled + Changed, _other.Member.Snapshot.States.Count());
         Assert.InRange(Sent - before, Changed * Length, 2 * Changed * Length);
         Assert.Equal(0, _writer.Logged(TestLog.DataNotHandedOver));
+    }
+
+    /// <summary>The joins follow each other so closely that their syncs overlap, and the last member requests contents.</summary>
+    [Fact]
+    public void R16_12_new_members_do_not_gossip_the_settled_values()
+    {
+        _writer.Process.DisposeNode();
+        _cluster.Within(5, () => !_writer.IsRunning);
+
+        for (var count = 0; count < 7; count++)
+        {
+            var member = _cluster.Start(null, _other);
+            _cluster.Within(10, () => member.Process.IsReady);
+        }
+
+        _cluster.Run(3);
+        var gossiped = 0;
+        _cluster.Tap = (_, _, packet) => gossiped += packet.AsSpan().Count("settled"u8);
+        _cluster.Run(10);
+
+        Assert.Equal(0, gossiped);
     }
 
     private void Write(string prefix, int count)
