@@ -69,6 +69,24 @@ public sealed class FreshNewsTests
         }
     }
 
+    [Theory]
+    [InlineData(5)]
+    [InlineData(30)]
+    public void R8_8_Each_of_ten_queries_a_second_is_answered_without_periodic_gossip(int size)
+    {
+        var all = _cluster.Form(size);
+        _cluster.Run(10);
+
+        for (var count = 0; count < 50; count++)
+        {
+            all[1].SetState("key", 1);
+            var answers = all[0].Ask(SwimNodeOptions.PingQuery);
+            _cluster.Run(Seconds);
+            Assert.Equal(size, answers.Count(answer => answer is not null));
+            _cluster.Run(0.097 - Seconds);
+        }
+    }
+
     [Fact]
     [Trait("Tier", "Slow")]
     public void R17_3_The_answers_of_a_large_cluster_do_not_arrive_all_at_once()
