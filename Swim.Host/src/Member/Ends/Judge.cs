@@ -14,7 +14,7 @@ internal sealed class Judge : Feature
     private const int MaxLossChecks = 16;
     private const int MaxSeedChecks = 64;
 
-    // A member has this share of ProbeRtt to answer a Ping before its ports are checked, which is 20 ms with the preset Lan.
+    // A member has this share of ProbeRtt to answer a Ping before its closed ports count, which is 20 ms with the preset Lan.
     private const int SilenceDivisor = 25;
 
     // The least intervals between two checks of a silent member. A check that gets no answer takes about a second.
@@ -183,11 +183,12 @@ internal sealed class Judge : Feature
         {
             if (_member.Snapshot.IsUnreachable(target))
             {
-                CheckCrash(target, new Examination(Now), () => true);
+                var examination = new Examination(Now);
+                CheckPorts(target, examination, () => Conclude(target, examination));
             }
         }
 
-        foreach (var (target, examination) in _examinations.Where(one => !one.Value.IsChecking).ToList())
+        foreach (var (target, examination) in _examinations.ToList())
         {
             Advance(target, examination);
         }
@@ -212,8 +213,8 @@ internal sealed class Judge : Feature
     }
 
     /// <summary>
-    /// Pings the member first, and checks its ports only if it stays silent. A firewall that passes only known flows makes the ports of a running member look
-    /// closed, but lets that Ping through.
+    /// Pings the member while its ports are checked, and believes closed ports only if it stays silent. A firewall that passes only known flows makes the
+    /// ports of a running member look closed, but lets that Ping through.
     /// </summary>
     private void Advance(NodeIdentity target, Examination examination)
     {
@@ -227,56 +228,56 @@ internal sealed class Judge : Feature
         {
             examination.SilentUntil = _member.Clock.After(_member.Instance.Config.ProbeRtt / SilenceDivisor);
             new PathPacket(_member, target).Send();
+            CheckPorts(target, examination, () => (examination.IsChecked, DueAt) = (true, 0));
         }
 
         if (Now < examination.SilentUntil)
         {
             DueAt = Math.Min(DueAt, examination.SilentUntil.Value);
-            return;
         }
-
-        examination.IsChecking = true;
-        CheckCrash(target, examination, () =>
-            _examinations.GetValueOrDefault(target) == examination && _examinations.Remove(target)
-        );
+        else if (examination.IsChecked)
+        {
+            _examinations.Remove(target);
+            Conclude(target, examination);
+        }
     }
 
-    /// <param name="tryEnd">Ends the examination, and returns false if an answer of the member has ended it before.</param>
-    private void CheckCrash(NodeIdentity target, Examination examination, Func<bool> tryEnd)
+    private void CheckPorts(NodeIdentity target, Examination examination, Action ended)
     {
         if (!_member.Paths.TrustsClosedPort(target, wasConnected: false))
         {
-            tryEnd();
+            ended();
             return;
         }
 
-        var (signs, since) = (Table.FindOrAdd(target), examination.BeganAt);
-        Ports.CheckUdp(signs, since, CheckTcp);
-
-        void CheckTcp()
+        var signs = examination.Signs = Table.FindOrAdd(target);
+        Ports.CheckUdp(signs, examination.BeganAt, () =>
         {
-            if (signs.UdpClosedAt >= since)
+            if (signs.UdpClosedAt >= examination.BeganAt)
             {
-                Ports.CheckTcp(signs, _ => Conclude());
+                Ports.CheckTcp(signs, _ => ended());
             }
             else
             {
-                Conclude();
+                ended();
             }
+        });
+    }
+
+    private void Conclude(NodeIdentity target, Examination examination)
+    {
+        if (examination.Signs is not { } signs || !Verdicts.HasCrashed(signs, examination.BeganAt))
+        {
+            return;
         }
 
-        void Conclude()
+        if (_member.Snapshot.IsUnreachable(target))
         {
-            var hasCrashed = tryEnd() && Verdicts.HasCrashed(signs, since);
-
-            if (hasCrashed && _member.Snapshot.IsUnreachable(target))
-            {
-                _member.Instance.PortClosed(target, _member.Runtime);
-            }
-            else if (hasCrashed && examination.IsOwn)
-            {
-                _member.Instance.SuspectCrash(target, _member.Runtime);
-            }
+            _member.Instance.PortClosed(target, _member.Runtime);
+        }
+        else if (examination.IsOwn)
+        {
+            _member.Instance.SuspectCrash(target, _member.Runtime);
         }
     }
 
@@ -419,6 +420,9 @@ internal sealed class Judge : Feature
         /// <summary>When the time to answer the Ping is over; null until that Ping is sent.</summary>
         public long? SilentUntil { get; set; }
 
-        public bool IsChecking { get; set; }
+        /// <summary>Where the answers of the ports are; null if closed ports would prove nothing on the path to the member.</summary>
+        public Signs? Signs { get; set; }
+
+        public bool IsChecked { get; set; }
     }
 }

@@ -63,7 +63,7 @@ public sealed class VerdictTests : PathTest
     }
 
     [Fact]
-    public void R16_10_One_check_of_a_closed_port_serves_every_verdict_on_a_crash()
+    public void R16_10_The_checks_of_a_crash_serve_every_later_verdict()
     {
         var all = Cluster.Form(2);
         var (context, process) = (all[0].Process.Context, all[1].Identity);
@@ -78,7 +78,9 @@ public sealed class VerdictTests : PathTest
 
         Assert.Equal((1, true), (all[0].Logged(ClosedPortEntry), context.StateOf(process).HasEnded));
         Assert.True(context.View.Silences[process].IsPortClosed);
-        Assert.Single(all[0].Process.Errands.OfType<CheckUdpPort>());
+
+        // The watch checks at once. The channel needs a later check, because its proof begins with a failed dial (R20.11).
+        Assert.Equal(2, all[0].Process.Errands.OfType<CheckUdpPort>().Count());
     }
 
     [Fact]
