@@ -139,4 +139,9 @@ public enum SwimHintKind
     /// The local member runs no jobs, because a cluster that it cannot join may be running at its seeds.
     /// </summary>
     NotAdmitted,
+
+    /// <summary>
+    /// A subscriber misses messages of a topic, because it does not read them as fast as they are published.
+    /// </summary>
+    SlowSubscriber,
 }

@@ -18,7 +18,7 @@ internal static class NameOwners
 }
 
 /// <summary>
-/// R20.12: counts the calls and the waiting bytes that share one set of limits. The application has one allowance. The calls of each feature have
+/// R20.12: counts the calls that share one limit. The application has one allowance. The calls of each feature have
 /// their own allowance, so that no load of the application can starve a lease, the key ring or a confirmation.
 /// </summary>
 internal sealed class Allowance(int maxCalls, bool isOfFeature)
@@ -27,7 +27,6 @@ internal sealed class Allowance(int maxCalls, bool isOfFeature)
     public bool IsOfFeature => isOfFeature;
     public int OwnCalls { get; set; }
     public int IncomingCalls { get; set; }
-    public long WaitingBytes { get; set; }
 
     /// <summary>
     /// Creates the allowance of a feature, with at least the default limit of calls. An application may lower the limit to protect its handlers, and

@@ -64,13 +64,13 @@ internal sealed class CallTable(Messenger messenger, MessengerState state)
         }
     }
 
-    public static void RegisterCall(PeerChannel channel, Transmission call)
+    public void RegisterCall(PeerChannel channel, Transmission call)
     {
         call.Sent = (channel, channel.Outbox.End);
         call.Record = [];
         call.Baggage = [];
         channel.OwnCalls[call.CallId] = call;
-        Backpressure.Release(call);
+        messenger.Backpressure.Release(call);
     }
 
     /// <summary>Withdraws a call. The call is not handled if it has not arrived yet, and otherwise its handler is aborted.</summary>

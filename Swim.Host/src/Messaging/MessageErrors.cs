@@ -41,7 +41,7 @@ internal static class MessageErrors
 
     public static SwimMessageException Timeout(Transmission transmission, bool hasJoined)
     {
-        var (name, time) = (transmission.Name, $"{transmission.Timeout.TotalSeconds} s");
+        var (name, time) = (transmission.Name, $"{transmission.Timeout?.TotalSeconds} s");
         var peer = transmission.Waiters?.FirstOrDefault()?.Value.Lane.Channel.Peer;
         return new(
             MessageError.Timeout,
@@ -56,10 +56,19 @@ internal static class MessageErrors
         };
     }
 
-    public static SwimMessageException Unreached(PeerChannel channel, string topic) =>
+    public static SwimMessageException Unreached(Lane lane) =>
         new(
             MessageError.Timeout,
-            $"{channel.Peer} has no room for '{topic}', and misses this message. The subscribers with room get it.{AdviceFor(channel)}"
+            $"{lane.Channel.Peer} has no room for '{lane.Name}', and misses this message. The subscribers with room get it.{AdviceFor(lane.Channel)}"
+        )
+        {
+            MayHaveBeenHandled = true,
+        };
+
+    public static SwimMessageException Overflowed(Lane lane, int limit) =>
+        new(
+            MessageError.Overloaded,
+            $"{lane.Channel.Peer} has no room for '{lane.Name}', and misses this message, because those that wait have reached MessagingOptions.MaxWaitingBytes ({limit}). The subscribers with room get it. Publish less at a time, or raise that limit."
         )
         {
             MayHaveBeenHandled = true,

@@ -8,8 +8,9 @@ namespace Swim.Host;
 /// processes. It carries records, such as messages, replies and acknowledgements, which are batched into frames.
 /// <para>
 /// <b>The path of a message.</b> <see cref="Transmissions"/> finds the receiver, or <see cref="Publications"/> finds the subscribers.
-/// <see cref="Backpressure"/> makes the message wait for room, and <see cref="RecordWriter"/> puts it into the outbox of a channel and later into a
-/// frame. At the other end <see cref="RecordReader"/> gives the message to <see cref="Subscriptions"/>, or to <see cref="CallTable"/> if it is a call
+/// <see cref="Backpressure"/> makes the message wait for room, unless <see cref="SlowSubscribers"/> ends that wait.
+/// <see cref="RecordWriter"/> puts it into the outbox of a channel and later into a frame.
+/// At the other end <see cref="RecordReader"/> gives the message to <see cref="Subscriptions"/>, or to <see cref="CallTable"/> if it is a call
 /// or a reply. <see cref="QueueCredit"/> asks senders to wait while a queue is full. <see cref="OwnOffer"/> announces the names in use.
 /// </para>
 /// <para>
@@ -59,6 +60,7 @@ internal sealed class Messenger
         Reader = new(this, _state);
         Transmissions = new(this, _state);
         Backpressure = new(this, _state);
+        SlowSubscribers = new(this, _state);
         Calls = new(this, _state);
         Offer = new(this, _state);
         Publications = new(this, _state);
@@ -87,6 +89,8 @@ internal sealed class Messenger
     public Transmissions Transmissions { get; }
 
     public Backpressure Backpressure { get; }
+
+    public SlowSubscribers SlowSubscribers { get; }
 
     public CallTable Calls { get; }
 
@@ -157,6 +161,11 @@ internal sealed class Messenger
         if (peer.Channel is { } channel)
         {
             Channels.Review(channel);
+
+            if (facts.Standing == Standing.Left)
+            {
+                channel.Lanes.Values.ToList().ForEach(SlowSubscribers.Release);
+            }
         }
         else if (facts.Standing is Standing.Unknown or Standing.Replaced)
         {
@@ -187,6 +196,7 @@ internal sealed class Messenger
         _state.DueAt = MemberClock.Never;
         Credit.PassStalledSubscribers();
         Transmissions.Expire();
+        SlowSubscribers.Tick();
         Stopping.AbortWaitsAfterTimeout();
         Connections.Tick();
         Dialer.TickDatagramSockets();

@@ -120,11 +120,16 @@ internal static class Bounds
 
         if (length > most)
         {
-            var largest = PrintableText.Quoted(tags.MaxBy(tag => SizeOf(tag.Value)).Key);
+            var own = tags.Where(tag =>
+                !tag.Key.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal)
+            );
+            var advice = own.OrderByDescending(tag => SizeOf(tag.Value)).FirstOrDefault().Key is { } largest
+                ? $"The largest tag is {PrintableText.Quoted(largest)}: shorten or remove it"
+                : "Use fewer or shorter names for topics and jobs";
             Require(
                 false,
                 field,
-                $"must take at most {most} bytes with the name and the subscriptions, and not {length}. The largest tag is {largest}: shorten or remove it"
+                $"must take at most {most} bytes with the name and the subscriptions, and not {length}. {advice}"
             );
         }
 

@@ -297,6 +297,27 @@ public sealed class HandlerTests : IAsyncDisposable
         }
     }
 
+    [Fact]
+    public async Task R20_8_A_stop_does_not_wait_for_the_queue_of_a_handler_that_misses_messages()
+    {
+        var host = Create(swim =>
+            swim.Configure(options => options.LeaveTimeout = TimeSpan.FromMilliseconds(100))
+                .ConfigureMessaging(options => options.SendTimeout = TimeSpan.FromMilliseconds(100))
+                .AddMessageHandler("work", (_, _, token) => new(Task.Delay(Timeout.Infinite, token)))
+                .Services.Configure<HostOptions>(options => options.ShutdownTimeout = TimeSpan.FromHours(1))
+        );
+        await host.StartAsync(Deadline.Token);
+        await Assert.ThrowsAsync<SwimMessageException>(async () =>
+        {
+            while (true)
+            {
+                await Messenger(host).PublishAsync("work", new byte[1 << 20], Deadline.Token);
+            }
+        });
+
+        await host.StopAsync(CancellationToken.None).Within("the service ends");
+    }
+
     [Theory]
     [InlineData("stops with nothing unread")]
     [InlineData("is disposed without a stop")]

@@ -44,6 +44,22 @@ public sealed class ErrorTextTests
     }
 
     [Theory]
+    [InlineData(10, "largest tag is 'notes'")]
+    [InlineData(0, "fewer or shorter names")]
+    public void The_error_about_too_much_metadata_names_no_tag_of_the_library(int length, string advice)
+    {
+        var tags = new Dictionary<string, string> { ["swim:offer"] = new('v', 70_000) };
+
+        if (length > 0)
+        {
+            tags["notes"] = new string('v', length);
+        }
+
+        var error = Assert.Throws<ArgumentException>(() => Bounds.RequireMetadata(null, tags, 0, "tags"));
+        Assert.Contains(advice, error.Message);
+    }
+
+    [Theory]
     [InlineData("zone=\u202Eeu\u2066\u200F", @"zone=\u202Eeu\u2066\u200F")]
     [InlineData("a\u001B[2J\u009B\r\nb\u2028", @"a\u001B[2J\u009B\r\nb\u2028")]
     [InlineData("Zürich 東京 می\u200Cخواهم 👩\u200D💻", "Zürich 東京 می\u200Cخواهم 👩\u200D💻")]

@@ -157,7 +157,7 @@ internal sealed class HintBoard(HostedMember member) : Feature
             case SwimHintKind.CheckFailed or SwimHintKind.TcpBlocked:
             case SwimHintKind.AddressConflict or SwimHintKind.LostLink:
             case SwimHintKind.JobWaits or SwimHintKind.NotSaved or SwimHintKind.BadKeys:
-            case SwimHintKind.LoginsAtRisk or SwimHintKind.NotAdmitted:
+            case SwimHintKind.LoginsAtRisk or SwimHintKind.NotAdmitted or SwimHintKind.SlowSubscriber:
                 break;
             default:
                 Log.Hint(member.Logger, text, kind);

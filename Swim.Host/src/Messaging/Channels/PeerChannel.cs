@@ -30,6 +30,9 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     // The names whose queues at the other end are full, each with its credit: the bytes that may still be sent.
     private Dictionary<string, long> _fullThere = new(StringComparer.Ordinal);
 
+    // For each name, the bytes that have entered the outbox since it became full.
+    private readonly Dictionary<string, long> _reserveUsed = new(StringComparer.Ordinal);
+
     // The baggage that has arrived for the next message, with the trace parent of that message.
     private TraceHeaders? _nextTrace;
 
@@ -54,6 +57,10 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     public long UsedAt { get; private set; } = createdAt;
 
     public Presence Presence { get; private set; }
+
+    /// <summary>Whether the process is present and has not left, so that publishes wait for it.</summary>
+    public bool IsStaying => Presence == Presence.Present && peer.Standing != Standing.Left;
+
     public long AbsentSince { get; private set; }
     public bool HasSaidFarewell { get; private set; }
 
@@ -124,6 +131,14 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
     /// <summary>Returns the bytes that may still be sent to the full queue of a name; null if the queue is not full.</summary>
     public long? CreditFor(string name) => _fullThere.TryGetValue(name, out var credit) ? credit : null;
 
+    /// <summary>Whether neither the outbox nor the other end's queue of a name is full.</summary>
+    public bool HasRoomFor(string name) => !IsOutboxFull && !_fullThere.ContainsKey(name);
+
+    public bool HasReserveFor(Transmission transmission, int reserve) =>
+        _reserveUsed.GetValueOrDefault(transmission.Name) + CostOf(transmission) <= reserve;
+
+    public Lane? FindLane(string name) => Lanes.Count == 0 ? null : Lanes.GetValueOrDefault(name);
+
     /// <summary>Sets the channel's current connection. Returns the previous connection, which the caller must close.</summary>
     public ChannelConnection? Attach(ChannelConnection connection)
     {
@@ -183,7 +198,14 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         UsedAt = now;
     }
 
-    public void ReopenOutboxIfHalfFree(int bufferBytes) => IsOutboxFull &= Outbox.Bytes > bufferBytes / 2;
+    public void ReopenOutboxIfHalfFree(int bufferBytes)
+    {
+        if (IsOutboxFull && Outbox.Bytes <= bufferBytes / 2)
+        {
+            IsOutboxFull = false;
+            _reserveUsed.Clear();
+        }
+    }
 
     /// <summary>
     /// Stores the full queues that a status reports, with their credit. Unused earlier credit is carried over, as is a debt from a long message.
@@ -199,11 +221,19 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         _fullThere = granted;
     }
 
-    public void SpendCredit(Transmission transmission)
+    /// <summary>Counts a message against the credit of a full queue, and against the reserve of a full outbox.</summary>
+    public void Spend(Transmission transmission)
     {
-        if (_fullThere.Count > 0 && _fullThere.TryGetValue(transmission.Name, out var credit))
+        var name = transmission.Name;
+
+        if (_fullThere.Count > 0 && _fullThere.TryGetValue(name, out var credit))
         {
-            _fullThere[transmission.Name] = credit - transmission.Size - 2 * MessageBounds.Overhead;
+            _fullThere[name] = credit - CostOf(transmission);
+        }
+
+        if (IsOutboxFull)
+        {
+            _reserveUsed[name] = _reserveUsed.GetValueOrDefault(name) + CostOf(transmission);
         }
     }
 
@@ -249,55 +279,6 @@ internal sealed class PeerChannel(Peer peer, ulong epoch, bool isLocal, long cre
         _quietUntil = isDue ? now + TimeSpan.TicksPerMinute : _quietUntil;
         return isDue;
     }
-}
 
-/// <summary>The messages of one name that wait for room in a channel, and the count of the publishes that have skipped the channel (R20.5).</summary>
-internal sealed class Lane(PeerChannel channel, string name)
-{
-    public PeerChannel Channel => channel;
-    public string Name => name;
-    public LinkedList<Waiter> Waiters { get; } = [];
-
-    /// <summary>The skipped messages that come before all waiters, and are not yet reported by a gap.</summary>
-    public long Missed { get; set; }
-
-    public bool HasGapBehindWaiter => Waiters.Any(waiter => waiter.MissedBehind > 0);
-
-    /// <summary>When the lane became blocked or last made progress.</summary>
-    public long BlockedSince { get; set; }
-
-    /// <summary>Whether a publish has timed out in this lane, and the lane has made no progress since.</summary>
-    public bool IsStalled { get; set; }
-
-    /// <summary>The time before which no publish waits in this lane, so that a subscriber that stays slow costs the publisher little.</summary>
-    public long SkippedUntil { get; set; }
-
-    /// <summary>Counts skipped messages at their place in the order: behind the given waiter, or before all waiters if that is null.</summary>
-    public void Miss(LinkedListNode<Waiter>? behind, long count)
-    {
-        if (behind is null)
-        {
-            Missed += count;
-        }
-        else
-        {
-            behind.Value.MissedBehind += count;
-        }
-    }
-
-    /// <summary>Removes a waiter from the lane. If its message counts as missed, a gap replaces the message.</summary>
-    public void Remove(LinkedListNode<Waiter> node, bool isMissed)
-    {
-        Miss(node.Previous, node.Value.MissedBehind + (isMissed ? 1 : 0));
-        Waiters.Remove(node);
-        node.Value.Transmission.Waiters!.Remove(node);
-    }
-}
-
-/// <summary>The place of a message in a lane.</summary>
-internal sealed class Waiter(Lane lane, Transmission transmission)
-{
-    public Lane Lane => lane;
-    public Transmission Transmission => transmission;
-    public long MissedBehind { get; set; }
+    private static int CostOf(Transmission transmission) => transmission.Size + 2 * MessageBounds.Overhead;
 }

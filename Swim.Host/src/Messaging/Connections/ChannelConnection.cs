@@ -27,6 +27,9 @@ internal interface IMessengerEffects
     /// <summary>Tells the member that a dial was refused or rejected.</summary>
     void NoteDial(NodeIdentity to, DialEnd end);
 
+    /// <summary>Sets the hint about a slow subscriber, or removes it if the text is null.</summary>
+    void SetHint(string subject, string? text);
+
     /// <summary>Asks the member to send a segment in a datagram.</summary>
     void SendSegment(NodeIdentity to, ChannelSegment segment);
 

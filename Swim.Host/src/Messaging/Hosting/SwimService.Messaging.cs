@@ -41,13 +41,13 @@ internal sealed partial class SwimService
             return;
         }
 
-        var behind = _handlers.Where((_, index) => _handled[index].Subscription.CountUnread() > 0).ToList();
+        var busy = _handlers.Where((_, index) => IsOwed(_handled[index].Subscription)).ToList();
         await WaitWhileHandlersReadAsync(shutdown).ConfigureAwait(false);
 
         // R20.8: the senders were told that the unread messages are accepted, so their handlers get all the time that the host has left.
         if (_handoverDeadline is not null && shutdown.CanBeCanceled)
         {
-            await Task.WhenAll(behind)
+            await Task.WhenAll(busy)
                 .WaitAsync(shutdown)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -60,19 +60,29 @@ internal sealed partial class SwimService
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Waits while the handlers make progress. This wait needs no shutdown timeout, which a host lacks if it is disposed without a stop.</summary>
+    /// <summary>Whether a handler has unread messages, and has kept up so far. One that misses messages could need hours for its queue.</summary>
+    private static bool IsOwed(NodeSubscription subscription) =>
+        subscription.CountUnread() > 0 && !subscription.IsBehind;
+
+    /// <summary>
+    /// Waits while any handler makes progress, which is a tenth of its queue for one that is behind. This wait needs no shutdown timeout, which a
+    /// host lacks if it is disposed without a stop.
+    /// </summary>
     private async Task WaitWhileHandlersReadAsync(CancellationToken shutdown)
     {
-        var limit = CancellationToken.None;
+        var subscriptions = _handled.ConvertAll(one => one.Subscription);
 
-        for (var before = int.MaxValue; CountUnread() is var unread && unread < before; before = unread)
+        for (var limit = CancellationToken.None; ; limit = shutdown)
         {
+            var goals = subscriptions.ConvertAll(one => one.CountUnread() * (one.IsBehind ? 0.9 : 1));
             await Task.WhenAll(_handlers)
                 .WaitAsync(StopTimes.Handlers, limit)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            limit = shutdown;
+
+            if (!subscriptions.Where((one, index) => one.CountUnread() < goals[index]).Any())
+            {
+                return;
+            }
         }
     }
-
-    private int CountUnread() => _handled.Sum(one => one.Subscription.CountUnread());
 }

@@ -64,12 +64,12 @@ public interface ISwimMessenger
     /// Cancels the wait for buffer space. Subscribers whose buffer was full get a gap.
     /// </param>
     /// <returns>
-    /// A task that completes when the message is in the buffer for each subscriber that is up. It waits
-    /// for slow subscribers, unless the topic is in <see cref="MessagingOptions.SkipSlowSubscribers"/>.
+    /// A task that completes when the message is in the buffer for each subscriber that is up. A subscriber
+    /// that has failed an earlier publish while another one kept up is left out until it has caught up.
     /// </returns>
     /// <exception cref="ArgumentException">The topic or the payload is out of bounds.</exception>
     /// <exception cref="SwimMessageException">
-    /// The message was not accepted, or a subscriber has read nothing for <see cref="MessagingOptions.SendTimeout"/>.
+    /// The message was not accepted, or a subscriber has had no room for <see cref="MessagingOptions.SendTimeout"/>.
     /// The other subscribers then still get the message, and <see cref="SwimMessageException.MayHaveBeenHandled"/> is true.
     /// </exception>
     /// <exception cref="ObjectDisposedException">This member has stopped.</exception>

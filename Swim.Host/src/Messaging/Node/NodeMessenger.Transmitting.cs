@@ -131,7 +131,7 @@ internal sealed partial class NodeMessenger
 
             try
             {
-                return await TransmitOnceAsync(unaddressed.To(member), TimeLeft(), cancellationToken)
+                return await TransmitOnceAsync(unaddressed.To(member, timeout), TimeLeft(), cancellationToken)
                     .ConfigureAwait(false);
             }
             catch (SwimMessageException exception)

@@ -54,6 +54,7 @@ internal sealed partial class NodeMessenger : ISwimMessenger
             closure => post(() => parts.Member.Judge.Examine(closure)),
             (other, sign) => post(() => parts.TcpHints.Note(other, sign)),
             (other, end) => post(() => parts.Member.Paths.NoteDial(other, end)),
+            (subject, text) => post(() => member.SetHint(SwimHintKind.SlowSubscriber, subject, text)),
             member.SendSegment
         );
 

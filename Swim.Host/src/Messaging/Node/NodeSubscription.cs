@@ -42,6 +42,16 @@ internal sealed class NodeSubscription : ISwimSubscription
     /// <inheritdoc cref="Subscriber.Returns"/>
     public int Returns => _subscriber.Returns;
 
+    /// <inheritdoc cref="Inbox.IsBehind"/>
+    public bool IsBehind
+    {
+        get
+        {
+            using var scope = _messenger.Driver.Enter();
+            return _subscriber.Inbox.IsBehind;
+        }
+    }
+
     public TimeSpan UnconfirmedTime
     {
         get

@@ -38,8 +38,8 @@ public sealed record MessagingOptions
     public int QueueBytes { get; set; } = 4 << 20;
 
     /// <summary>
-    /// The maximum total size of the messages that are waiting for buffer space, in bytes, from 256 KiB to 1
-    /// GiB. The default is 64 MiB.
+    /// The maximum total size of the messages of one name that are waiting for buffer space, in bytes, from
+    /// 256 KiB to 1 GiB. The default is 64 MiB.
     /// </summary>
     /// <remarks>
     /// Beyond this limit, a message that would have to wait fails immediately with
@@ -71,8 +71,8 @@ public sealed record MessagingOptions
     public int MaxConnections { get; set; } = 1024;
 
     /// <summary>
-    /// How long a send waits for buffer space, and a publish for a subscriber that reads nothing: more than
-    /// zero and at most one day. The default is 10 seconds.
+    /// How long a send or a publish waits for buffer space: more than zero and at most one day. The default
+    /// is 10 seconds.
     /// </summary>
     /// <remarks>While the local member is joining, a message waits for at least two minutes.</remarks>
     public TimeSpan SendTimeout { get; set; } = TimeSpan.FromSeconds(10);
@@ -96,7 +96,7 @@ public sealed record MessagingOptions
 
     /// <summary>
     /// The topics whose publishes skip a slow subscriber after <see cref="MaxPublishWait"/>, and succeed. The
-    /// default is none, so the slowest subscriber sets the pace. Set it at the publisher.
+    /// default is none, so a publish waits for up to <see cref="SendTimeout"/>. Set it at the publisher.
     /// </summary>
     public IReadOnlyCollection<string> SkipSlowSubscribers { get; set; } = [];
 
@@ -105,8 +105,8 @@ public sealed record MessagingOptions
     /// a subscriber that reads nothing. The default is none. Set it at the publisher.
     /// </summary>
     /// <remarks>
-    /// The publishes of other topics wait too, but fail if a subscriber reads nothing for
-    /// <see cref="SendTimeout"/>. This list takes precedence over <see cref="SkipSlowSubscribers"/>.
+    /// The publishes of other topics wait at most <see cref="SendTimeout"/>, and then fail.
+    /// This list takes precedence over <see cref="SkipSlowSubscribers"/>.
     /// </remarks>
     public IReadOnlyCollection<string> WaitForSlowSubscribers { get; set; } = [];
 

@@ -26,6 +26,9 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
     /// <summary>The channels whose other ends were asked to wait.</summary>
     public HashSet<PeerChannel> Paused { get; } = [];
 
+    /// <summary>Whether a sender has skipped a full queue, which has not been emptied since. <see cref="QueueCredit"/> sets this property.</summary>
+    public bool IsBehind { get; set; }
+
     public long GrantedAt { get; set; }
 
     public long Now => clock.Now;
@@ -80,7 +83,7 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 
     public Inbox Inbox => inbox;
 
-    /// <summary>Whether the queue is full. Set when the queue reaches its limit, and cleared when half of it is read.</summary>
+    /// <summary>Whether the queue is full. Set when the queue reaches its limit, and cleared when half of it is read, or all if it is behind.</summary>
     public bool IsFull { get; private set; }
 
     /// <summary>When the queue became full or was last read, whichever is later.</summary>
@@ -91,15 +94,6 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 
     /// <summary>Whether the queue is full, and its reader still reads.</summary>
     public bool SetsPace => IsFull && !HasStalled;
-
-    /// <summary>Since when messages have waited in the queue without any read; null if the queue is empty.</summary>
-    public long? UnreadSince { get; private set; }
-
-    /// <summary>The topics whose publishes seem to have blocked the reader. <see cref="PublishCycles"/> adds them, and an empty queue clears them.</summary>
-    public HashSet<string> BlockingTopics { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The time before which the publishes of <see cref="BlockingTopics"/> wait for no full queue.</summary>
-    public long DrainsUntil { get; set; }
 
     /// <summary>The bytes by which the queue exceeds its limit.</summary>
     public long Excess => _bytes - limit;
@@ -152,7 +146,6 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
 
         _queue.Enqueue((message, inbox.LastConfirmedAt));
         _bytes += CostOf(message);
-        UnreadSince ??= inbox.Now;
         MovedAt = IsFull ? MovedAt : inbox.Now;
         IsFull |= _bytes >= limit;
         WakeReader();
@@ -192,16 +185,10 @@ internal sealed class Subscriber(Inbox inbox, int limit, Action wake)
             _openGaps.Remove(message.Sender);
         }
 
-        if (_queue.Count == 0)
-        {
-            BlockingTopics.Clear();
-        }
-
-        UnreadSince = _queue.Count == 0 ? null : inbox.Now;
         MovedAt = inbox.Now;
         HasStalled = false;
         _bytes -= CostOf(message);
-        IsFull &= _bytes > limit / 2;
+        IsFull &= _bytes > (inbox.IsBehind ? 0 : limit / 2);
         FreedBytes = IsFull ? FreedBytes + CostOf(message) : 0;
         return message;
     }

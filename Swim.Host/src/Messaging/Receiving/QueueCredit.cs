@@ -11,6 +11,12 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
 
     private const long MaxExcess = 1L << 30;
 
+    /// <summary>Whether a queue of the application makes its senders wait.</summary>
+    public bool HasFullQueue =>
+        messenger.Subscriptions.Inboxes.Values.Any(one =>
+            one.Owner == NameOwner.Application && one.Paused.Count > 0
+        );
+
     // A full queue has stalled after this time without a read. The time is shorter than SendTimeout, so that the senders continue before they fail.
     private long StallTicks => state.Options.SendTimeout.Ticks / 10 * 9;
 
@@ -32,6 +38,20 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
             channel.LocalFullQueues[inbox.Name] = 0;
             messenger.Writer.SendStatus(channel);
             state.WakeAt(state.Now + GrantPeriod);
+        }
+    }
+
+    /// <summary>Handles a gap. If its sender had been asked to wait, the application's handler is too slow, and must first empty its queue.</summary>
+    public void OnGap(PeerChannel channel, Inbox inbox)
+    {
+        if (inbox is { IsBehind: false, Owner: NameOwner.Application } && inbox.Paused.Contains(channel))
+        {
+            inbox.IsBehind = true;
+            Log.SubscriptionBehind(state.Logger, inbox.Name, $"{channel.Peer}");
+            state.Effects.SetHint(
+                inbox.Name,
+                $"This member does not read '{inbox.Name}' as fast as it is published, and misses messages until it has emptied its queue. Check whether the handler hangs or is too slow."
+            );
         }
     }
 
@@ -60,6 +80,12 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
         {
             GrantCredit(inbox);
             return;
+        }
+
+        if (inbox.IsBehind)
+        {
+            inbox.IsBehind = false;
+            state.Effects.SetHint(inbox.Name, null);
         }
 
         var paused = inbox.Paused.ToList();

@@ -55,7 +55,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         // A publish that is refused reaches no subscriber, so the application can repeat it.
         if (
             publication.Pacing == Pacing.WaitOrFail
-            && messenger.Backpressure.MustWait(publication.Subscribers, transmission)
+            && MustWaitForAll(publication, transmission)
             && !messenger.Backpressure.TryReserve(transmission)
         )
         {
@@ -75,12 +75,14 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
 
         if (!transmission.HasEnded)
         {
-            var wait = messenger.Backpressure.WaitOf(publication.Pacing);
-            var isPaced = publication.Pacing != Pacing.Skip;
-            transmission.Deadline = state.Now + (isPaced ? PublishCycles.DetectionTicks(wait) : wait.Ticks);
-            state.WakeAt(transmission.Deadline);
+            var deadline = state.Clock.After(messenger.SlowSubscribers.WaitOf(publication.Pacing));
+            var hasOwnDeadline = publication.Pacing == Pacing.WaitOrFail;
+            messenger.Transmissions.SetDeadline(transmission, hasOwnDeadline ? deadline : MemberClock.Never);
+            state.WakeAt(deadline);
         }
     }
+
+    public IEnumerable<PeerChannel> SubscribersOf(string topic) => _publications[topic].Subscribers;
 
     /// <summary>Returns the pacing of a topic; null for a name that this member does not publish.</summary>
     public Pacing? PacingOf(string name) => _publications.GetValueOrDefault(name)?.Pacing;
@@ -119,6 +121,19 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
         {
             EndFeed(channel, topic);
         }
+    }
+
+    private bool MustWaitForAll(Publication publication, Transmission publish)
+    {
+        foreach (var channel in publication.Subscribers)
+        {
+            if (messenger.Backpressure.MayAdmit(channel, channel.FindLane(publish.Name), publish))
+            {
+                return false;
+            }
+        }
+
+        return publication.Subscribers.Count > 0;
     }
 
     /// <summary>R20.5: the topics of features skip slow subscribers, because each feature repairs a gap, and must not wait for one member.</summary>
@@ -188,7 +203,7 @@ internal sealed class Publications(Messenger messenger, MessengerState state)
 
         if (channel.Lanes.TryGetValue(topic, out var lane))
         {
-            messenger.Backpressure.SkipPublishes(lane, isPresent: false);
+            messenger.SlowSubscribers.Release(lane);
             messenger.Backpressure.ReportMissed(lane);
         }
 

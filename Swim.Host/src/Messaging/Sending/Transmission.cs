@@ -28,17 +28,17 @@ internal sealed class Transmission(
     /// <summary>The limits that the transmission counts against. They are set when the transmission begins.</summary>
     public Allowance Allowance { get; set; } = null!;
 
-    public TimeSpan Timeout { get; set; }
-    public long Deadline { get; set; }
+    /// <summary>The timeout that the caller has asked for, which all attempts share.</summary>
+    public TimeSpan? Timeout { get; set; }
 
-    /// <summary>For a publish in a cycle of handlers, when it skips all full queues, even if they have made progress.</summary>
-    public long CycleDeadline { get; set; } = MemberClock.Never;
+    /// <summary>When the wait ends. Only <see cref="Transmissions"/> sets this property, because it sorts the pending transmissions by it.</summary>
+    public long Deadline { get; set; }
 
     /// <summary>When the wait for gossip about the receiver ends; null while this member joins.</summary>
     public long? RouteBy { get; set; }
 
-    /// <summary>The node in the list of the transmissions that have not ended; null if this transmission never had to wait.</summary>
-    public LinkedListNode<Transmission>? Pending { get; set; }
+    /// <summary>Orders the pending transmissions that have the same deadline; 0 if this transmission never had to wait.</summary>
+    public long Serial { get; set; }
 
     /// <summary>The node in the list of the transmissions that have no receiver yet.</summary>
     public LinkedListNode<Transmission>? Unrouted { get; set; }
@@ -46,8 +46,14 @@ internal sealed class Transmission(
     /// <summary>The nodes in the lanes where the message waits: one node for each receiver that has no room yet.</summary>
     public HashSet<LinkedListNode<Waiter>>? Waiters { get; set; }
 
-    /// <summary>For a publish that must reach all subscribers, a channel that it has skipped although the other process is present.</summary>
-    public PeerChannel? Unreached { get; set; }
+    /// <summary>Whether any receiver has had room for the message.</summary>
+    public bool IsAdmitted { get; set; }
+
+    /// <summary>The error of a publish that has skipped a subscriber that it should have reached.</summary>
+    public SwimMessageException? Shortfall { get; set; }
+
+    /// <summary>For a publish, the lane of a sick subscriber that it has left out.</summary>
+    public Lane? Excluded { get; set; }
 
     /// <summary>The bytes that this transmission counts toward MaxWaitingBytes.</summary>
     public int WaitingBytes { get; set; }
@@ -68,9 +74,9 @@ internal sealed class Transmission(
     /// </summary>
     public Action? Ended { get; set; }
 
-    /// <summary>Returns a new transmission of the same message to the given member.</summary>
-    public Transmission To(NodeIdentity member) =>
-        new(kind, member, name, callId, Record) { Baggage = Baggage };
+    /// <summary>Returns a new attempt to transmit the same message, to the given member.</summary>
+    public Transmission To(NodeIdentity member, TimeSpan timeout) =>
+        new(kind, member, name, callId, Record) { Baggage = Baggage, Timeout = timeout };
 
     public void End(Exception? failure, ReadOnlyMemory<byte> reply)
     {

@@ -6,8 +6,19 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
     // The shortest time for which a send or a publish waits for the join.
     private static readonly TimeSpan JoinWait = CallGate.MaxWait;
 
-    private readonly LinkedList<Transmission> _pending = [];
+    private readonly SortedSet<Transmission> _pending = new(
+        Comparer<Transmission>.Create(
+            (one, other) =>
+                one.Deadline == other.Deadline
+                    ? one.Serial.CompareTo(other.Serial)
+                    : one.Deadline.CompareTo(other.Deadline)
+        )
+    );
     private readonly LinkedList<Transmission> _unrouted = [];
+    private long _lastSerial;
+
+    // Whether a transmission waits for news of its receiver. Those that wait for the join or the admission need no tick before their deadline.
+    private bool _awaitsGossip;
 
     /// <summary>A copy of the transmissions that have had to wait and have not ended.</summary>
     public List<Transmission> Pending => [.. _pending];
@@ -20,9 +31,10 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
         TimeSpan.FromTicks(Math.Max(2 * state.Own!.ProbePeriod.Ticks, TimeSpan.TicksPerSecond));
 
     /// <summary>Begins a send, a publish or a call. A send or a publish has usually ended when this method returns.</summary>
+    /// <param name="timeout">The time that is left of the transmission's timeout.</param>
     public void Begin(Transmission transmission, TimeSpan timeout)
     {
-        transmission.Timeout = timeout;
+        transmission.Timeout ??= timeout;
         transmission.Allowance = messenger.Calls.AllowanceOf(transmission);
         var waitsForJoin = WaitsForJoin(transmission) && transmission.Kind != RecordKind.Call;
         transmission.Deadline = state.Clock.After(waitsForJoin && timeout < JoinWait ? JoinWait : timeout);
@@ -49,8 +61,21 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
 
         if (!transmission.HasEnded)
         {
-            transmission.Pending = _pending.AddLast(transmission);
+            transmission.Serial = ++_lastSerial;
+            _pending.Add(transmission);
             state.WakeAt(transmission.Deadline);
+        }
+    }
+
+    public void SetDeadline(Transmission transmission, long deadline)
+    {
+        var isPending = transmission.Serial != 0 && _pending.Remove(transmission);
+        transmission.Deadline = deadline;
+
+        if (isPending)
+        {
+            _pending.Add(transmission);
+            state.WakeAt(deadline);
         }
     }
 
@@ -66,8 +91,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
     {
         foreach (var transmission in _unrouted.Where(one => one.Kind == RecordKind.Sent))
         {
-            transmission.Deadline = state.Clock.After(transmission.Timeout);
-            state.WakeAt(transmission.Deadline);
+            SetDeadline(transmission, state.Clock.After(transmission.Timeout!.Value));
         }
 
         RouteWaiting();
@@ -91,9 +115,13 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
             }
         }
 
-        transmission.Pending?.List?.Remove(transmission.Pending);
+        if (transmission.Serial != 0)
+        {
+            _pending.Remove(transmission);
+        }
+
         transmission.Unrouted?.List?.Remove(transmission.Unrouted);
-        Backpressure.Release(transmission);
+        messenger.Backpressure.Release(transmission);
         CallTable.UncountCall(transmission);
         transmission.End(failure, reply);
     }
@@ -107,6 +135,8 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
 
     public void RouteWaiting()
     {
+        _awaitsGossip = false;
+
         foreach (var transmission in _unrouted.ToArray())
         {
             if (!transmission.HasEnded && TryRoute(transmission))
@@ -122,23 +152,24 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
 
     public void Expire()
     {
-        RouteWaiting();
-
-        foreach (var transmission in _pending.ToArray())
+        if (_awaitsGossip)
         {
-            if (state.Now < transmission.Deadline)
+            RouteWaiting();
+        }
+
+        while (_pending.Min is { } transmission && state.Now >= transmission.Deadline)
+        {
+            if (transmission is { Kind: RecordKind.Published, Waiters.Count: > 0 })
             {
-                state.WakeAt(transmission.Deadline);
+                messenger.SlowSubscribers.OnDeadline(transmission);
             }
-            else if (transmission is { Kind: RecordKind.Published, Waiters.Count: > 0 })
-            {
-                messenger.Backpressure.SkipSlowSubscribers(transmission);
-            }
-            else if (!transmission.HasEnded)
+            else
             {
                 Cancel(transmission, MessageErrors.Timeout(transmission, state.HasJoined));
             }
         }
+
+        state.WakeAt(_pending.Min?.Deadline ?? MemberClock.Never);
     }
 
     private Exception? Refusal(Transmission transmission) =>
@@ -202,6 +233,7 @@ internal sealed class Transmissions(Messenger messenger, MessengerState state)
 
         if (!isGone && state.Now < Math.Min(transmission.RouteBy.Value, transmission.Deadline))
         {
+            _awaitsGossip = true;
             state.WakeAt(transmission.RouteBy.Value);
             return false;
         }

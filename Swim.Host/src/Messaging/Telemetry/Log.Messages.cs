@@ -81,4 +81,11 @@ internal static partial class Log
         "A call of {Name} has waited a second, because the calls that its handler is running have reached {Limit}, which is {Value}. If the handler answers several calls together, or may take more memory, raise that option in ConfigureMessaging"
     )]
     public static partial void CallWaitsForHandler(ILogger logger, string name, string limit, int value);
+
+    [LoggerMessage(
+        108,
+        LogLevel.Warning,
+        "The queue of '{Name}' is full, so this member misses messages of {Member} until it has emptied the queue. Check whether the handler hangs or is too slow"
+    )]
+    public static partial void SubscriptionBehind(ILogger logger, string name, string member);
 }

@@ -5,12 +5,6 @@ public sealed class BackPressureTests : ChannelTest
 {
     private const int Large = 64 * Kilobyte;
 
-    private static SwimNodeOptions Paced =>
-        Small with
-        {
-            Messaging = Small.Messaging with { WaitForSlowSubscribers = [Topic] },
-        };
-
     [Fact]
     public void R20_5_A_burst_far_above_the_buffers_arrives_whole()
     {

@@ -22,6 +22,13 @@ public abstract class ChannelTest
             Messaging = Small.Messaging with { SkipSlowSubscribers = [Topic] },
         };
 
+    /// <summary>The smallest buffers, and a topic that waits for slow subscribers.</summary>
+    private protected static SwimNodeOptions Paced { get; } =
+        Small with
+        {
+            Messaging = Small.Messaging with { WaitForSlowSubscribers = [Topic] },
+        };
+
     private protected static byte[] Payload(int number, int size = 1)
     {
         var payload = new byte[size];
@@ -70,6 +77,21 @@ public abstract class ChannelTest
 
         return Cluster.Seconds - began;
     }
+
+    private protected void ReadSlowly(VirtualSubscription subscription, double seconds, int count)
+    {
+        subscription.IsReading = false;
+
+        for (var read = 1; read <= count; read++)
+        {
+            Cluster.After(read * seconds, subscription.ReadOne);
+        }
+    }
+
+    private protected static void Cancel(VirtualMachine from, Transmission transmission) =>
+        from.Messages.Call(messenger =>
+            messenger.Transmissions.Cancel(transmission, new OperationCanceledException())
+        );
 
     private protected static string Numbers(int first, int last) =>
         string.Join(' ', Enumerable.Range(first, last - first + 1));

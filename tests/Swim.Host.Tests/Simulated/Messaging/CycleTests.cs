@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R20.5: handlers that publish to each other while their queues are full are freed by one timeout.</summary>
+/// <summary>R20.5: handlers that publish to each other while their queues are full are freed by the deadline of a publish.</summary>
 public sealed class CycleTests : ChannelTest
 {
     private const int Large = 64 * Kilobyte;
@@ -15,7 +15,7 @@ public sealed class CycleTests : ChannelTest
     [InlineData(3, 10, true)]
     [InlineData(5, 1, false)]
     [InlineData(5, 10, false)]
-    public void R20_5_Members_that_publish_to_the_topic_that_they_handle_drain_after_one_SendTimeout(
+    public void R20_5_Members_that_publish_to_the_topic_that_they_handle_wait_once_for_each_full_queue(
         int size,
         int kilobytes,
         bool succeeds
@@ -24,16 +24,17 @@ public sealed class CycleTests : ChannelTest
         var messaging = Small.Messaging with { WaitForSlowSubscribers = succeeds ? [Topic] : [] };
         var members = Cluster.Form(size, Small with { Messaging = messaging });
 
-        Assert.InRange(RunCycle(members, [Topic], kilobytes), 10, 15);
+        // The burst is large enough to fill the queues three times.
+        Assert.InRange(RunCycle(members, [Topic], kilobytes), 10, 35);
     }
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public void R20_5_A_handler_that_publishes_to_two_full_topics_waits_once_for_each()
+    public void R20_5_A_handler_that_publishes_to_two_full_topics_is_freed_too()
     {
         var members = Cluster.Form(2, Small);
 
-        Assert.InRange(RunCycle(members, [Topic, "other"], 1), 10, 25);
+        Assert.InRange(RunCycle(members, [Topic, "other"], 1), 10, 35);
     }
 
     [Theory]
@@ -81,7 +82,7 @@ public sealed class CycleTests : ChannelTest
         Assert.False(member.Messages.Publish(Topic, Payload(5, Large)).HasEnded);
     }
 
-    /// <summary>Returns the seconds until all is handled. Checks the wait of each publish, and that the successful publishes arrive.</summary>
+    /// <summary>Returns the seconds until all is handled. Checks the deadline of each publish, and that it arrives or is counted by a gap.</summary>
     private double RunCycle(VirtualMachine[] members, string[] topics, int kilobytes)
     {
         var handlers = members
@@ -109,17 +110,21 @@ public sealed class CycleTests : ChannelTest
         }
 
         var seconds = Cluster.Seconds - began;
-        Cluster.Run(1);
-        var isLossy = members[0].Messages.Logic.Publications.PacingOf(Topic) == Pacing.WaitOrSkip;
+        handlers.ForEach(one => one.Inbox!.IsReading = true);
+        Cluster.Run(2);
 
         foreach (var inbox in handlers.Select(one => one.Inbox!))
         {
-            var sent = publishes.FindAll(one => one.Name == inbox.Subscriber.Inbox.Name);
-            var arrived = inbox.Read.Count(one => !one.IsMark) + inbox.Subscriber.UnreadMessages;
-            Assert.InRange(arrived, isLossy ? 1 : sent.Count(one => one.Failure is null), sent.Count);
+            var sent = publishes.Count(one => one.Name == inbox.Subscriber.Inbox.Name);
+            Assert.Equal(sent, inbox.Read.Sum(one => one.IsMark ? one.Missed : 1));
         }
 
+        Assert.All(publishes, one =>
+            Assert.True(one.IsAdmitted || one.Failure is not null || !HasDeadline())
+        );
         return seconds;
+
+        bool HasDeadline() => members[0].Messages.Logic.Publications.PacingOf(Topic) == Pacing.WaitOrFail;
 
         void Step(Publisher one)
         {
@@ -137,7 +142,8 @@ public sealed class CycleTests : ChannelTest
                 }
             }
 
-            Assert.InRange(one.Last?.HasEnded == false ? Cluster.Seconds - one.WaitsSince : 0, 0, 10.2);
+            var waited = one.Last?.HasEnded == false ? Cluster.Seconds - one.WaitsSince : 0;
+            Assert.InRange(waited, 0, HasDeadline() ? 10.02 : 11);
         }
     }
 

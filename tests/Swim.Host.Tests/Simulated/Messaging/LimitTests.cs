@@ -118,6 +118,20 @@ public sealed class LimitTests : ChannelTest
         Assert.Equal(3, FillUp(from, to, Stalled).Count);
     }
 
+    [Fact]
+    public void The_timeout_of_a_repeated_call_names_the_time_that_its_caller_has_asked_for()
+    {
+        var (from, to, _) = Pair();
+        var record = ChannelRecords.Message(RecordKind.Call, 1, Topic, TraceHeaders.None, []);
+        var first = new Transmission(RecordKind.Call, default, Topic, 1, record);
+        var last = first.To(to.Identity, TimeSpan.FromSeconds(30));
+
+        from.Messages.Call(messenger => messenger.Transmissions.Begin(last, TimeSpan.FromTicks(1)));
+
+        Cluster.Within(1, () => last.HasEnded);
+        Assert.Contains("within 30 s", last.Failure!.Message);
+    }
+
     [Theory]
     [InlineData(0.2)]
     [InlineData(5)]
@@ -153,11 +167,6 @@ public sealed class LimitTests : ChannelTest
 
     private static List<Transmission> Repeat(int count, Func<Transmission> begin) =>
         [.. Enumerable.Range(0, count).Select(_ => begin())];
-
-    private static void Cancel(VirtualMachine from, Transmission transmission) =>
-        from.Messages.Call(messenger =>
-            messenger.Transmissions.Cancel(transmission, new OperationCanceledException())
-        );
 
     /// <summary>Sends more than a reader that stands still has room for, and returns the sends that may wait.</summary>
     private List<Transmission> FillUp(VirtualMachine from, VirtualMachine to, string name)

@@ -164,6 +164,7 @@ internal sealed class MessageHistory
             Transmission
                 is { HasEnded: true, Failure: null }
                     or { Kind: RecordKind.Published, Waiters: not null }
-                    or { Unreached: not null };
+                    or { Shortfall: not null }
+                    or { Excluded: not null };
     }
 }

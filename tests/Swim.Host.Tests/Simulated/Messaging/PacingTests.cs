@@ -1,18 +1,24 @@
 namespace Swim.Host.Tests.Simulated;
 
-/// <summary>R20.5: by default a publish waits while its subscribers make progress, and succeeds only if none has missed it.</summary>
+/// <summary>R20.5: a publisher that awaits each publish keeps the pace of its subscribers, and loses nothing.</summary>
 public sealed class PacingTests : ChannelTest
 {
     private const int Large = 64 * Kilobyte;
 
     /// <summary>The slowest reader grants enough credit for a further message only every 14 seconds.</summary>
     [Theory]
-    [InlineData(0.1, false)]
-    [InlineData(7, false)]
-    [InlineData(7, true)]
-    public void R20_5_Subscribers_of_any_speed_get_every_message(double secondsPerRead, bool isLocal)
+    [InlineData(0.1, false, false)]
+    [InlineData(4.5, false, false)]
+    [InlineData(4.5, true, false)]
+    [InlineData(7, false, true)]
+    [InlineData(7, true, true)]
+    public void R20_5_Subscribers_of_any_speed_get_every_message(
+        double secondsPerRead,
+        bool isLocal,
+        bool waitsForSlow
+    )
     {
-        var members = Cluster.Form(3, Small);
+        var members = Cluster.Form(3, waitsForSlow ? Paced : Small);
         var fast = Connect(members[0], members[1]);
         var slow = Connect(members[0], members[isLocal ? 0 : 2]);
         var beside = Connect(members[0], members[isLocal ? 0 : 2]);
@@ -26,9 +32,9 @@ public sealed class PacingTests : ChannelTest
     }
 
     [Fact]
-    public void R20_5_Publishes_that_are_not_awaited_wait_for_minutes_while_the_subscriber_reads()
+    public void R20_5_Publishes_that_wait_for_slow_subscribers_wait_for_minutes_while_one_reads()
     {
-        var (from, _, subscription) = Pair(Small);
+        var (from, _, subscription) = Pair(Paced);
         ReadSlowly(subscription, 2, 100);
 
         var publishes = Burst(from, 1, 100);
@@ -41,9 +47,9 @@ public sealed class PacingTests : ChannelTest
     /// <summary>The subscriber reads 20 KiB a second from a queue of 256 KiB.</summary>
     [Theory]
     [InlineData(20, false, 2.5)]
-    [InlineData(1000, false, 70)]
-    [InlineData(1000, true, 1.1)]
-    public void R20_5_The_publish_after_a_large_one_waits_until_twice_its_size_is_read_or_is_cancelled(
+    [InlineData(200, false, 10.1)]
+    [InlineData(200, true, 1.1)]
+    public void R20_5_The_publish_after_a_large_one_is_accepted_by_its_deadline_unless_it_is_cancelled(
         int kilobytes,
         bool isCancelled,
         double seconds
@@ -82,18 +88,13 @@ public sealed class PacingTests : ChannelTest
         var (from, to, subscription) = Pair();
         to.BitsPerSecond = 1_000_000;
 
-        var publishes = Enumerable
-            .Range(1, 80)
-            .Select(number => from.Messages.Publish(Topic, Payload(number, Large)))
-            .ToList();
+        Assert.InRange(PublishInTurn(from, 1, 100, Large), 11, 60);
 
-        Assert.InRange(Cluster.Within(60, () => publishes[^1].HasEnded), 11, 60);
-        Assert.All(publishes, one => Assert.Null(one.Failure));
-        Cluster.Within(60, () => subscription.Story == Numbers(1, 80));
+        Cluster.Within(60, () => subscription.Story == Numbers(1, 100));
     }
 
     [Fact]
-    public void R20_5_A_subscriber_that_reads_nothing_costs_one_wait_and_the_publishes_that_it_misses_fail()
+    public void R20_5_A_subscriber_that_reads_nothing_costs_one_wait_and_one_failed_publish()
     {
         var members = Cluster.Form(3, Small);
         var (healthy, stalled) = (Connect(members[0], members[1]), Connect(members[0], members[2]));
@@ -113,11 +114,10 @@ public sealed class PacingTests : ChannelTest
         Assert.InRange(Cluster.Seconds - began, 10, 11);
         Cluster.Run(60);
         publishes.Add(members[0].Messages.Publish(Topic, Payload(51)));
-        var succeeded = publishes.Count(one => one.Failure is null);
-        Assert.All(publishes[succeeded..], one =>
-            Assert.True(
-                one.Failure is SwimMessageException { Error: MessageError.Timeout, MayHaveBeenHandled: true }
-            )
+        var failed = Assert.Single(publishes, one => one.Failure is not null);
+        var succeeded = publishes.IndexOf(failed);
+        Assert.True(
+            failed.Failure is SwimMessageException { Error: MessageError.Timeout, MayHaveBeenHandled: true }
         );
 
         stalled.IsReading = true;
@@ -187,17 +187,18 @@ public sealed class PacingTests : ChannelTest
     }
 
     [Fact]
-    public void R20_5_After_a_timeout_no_publish_waits_for_a_subscriber_that_has_not_caught_up()
+    public void R20_5_Publishes_fail_at_once_for_the_only_subscriber_until_it_reads_again()
     {
         var (from, _, subscription) = Pair(Small);
         subscription.IsReading = false;
         var first = Burst(from, 1, 30)[^1];
         Cluster.Within(12, () => first.HasEnded);
+        Assert.Equal(MessageError.Timeout, ErrorOf(Burst(from, 31, 1)[0]));
 
         subscription.ReadOne();
         Cluster.Run(1);
 
-        Assert.Equal(MessageError.Timeout, ErrorOf(Burst(from, 31, 30)[^1]));
+        Assert.False(Burst(from, 32, 30)[^1].HasEnded);
     }
 
     /// <summary>Each handler awaits the publish of its answer before it reads on, and both queues are full.</summary>
@@ -247,17 +248,16 @@ public sealed class PacingTests : ChannelTest
     }
 
     [Fact]
-    public void R20_5_Beyond_the_bytes_that_may_wait_a_publish_fails_and_reaches_nobody()
+    public void R20_5_Beyond_the_bytes_that_may_wait_a_publish_that_reaches_nobody_leaves_no_gap()
     {
         var options = Small with { Messaging = Small.Messaging with { MaxWaitingBytes = 256 * Kilobyte } };
         var (from, _, subscription) = Pair(options);
-        var local = Connect(from, from);
 
         var publishes = Burst(from, 1, 8);
         Cluster.Run(0.1);
 
         Assert.Equal(MessageError.Overloaded, ErrorOf(publishes[^1]));
-        Assert.All([subscription, local], one => Assert.Equal(Numbers(1, 7), one.Story));
+        Assert.Equal(Numbers(1, 7), subscription.Story);
     }
 
     [Fact]
@@ -325,14 +325,4 @@ public sealed class PacingTests : ChannelTest
                 .Range(first, count)
                 .Select(number => from.Messages.Publish(topic, Payload(number, Large))),
         ];
-
-    private void ReadSlowly(VirtualSubscription subscription, double seconds, int count)
-    {
-        subscription.IsReading = false;
-
-        for (var read = 1; read <= count; read++)
-        {
-            Cluster.After(read * seconds, subscription.ReadOne);
-        }
-    }
 }
