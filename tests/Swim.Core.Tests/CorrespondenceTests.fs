@@ -212,7 +212,7 @@ let private amendmentTests =
         testCase "has a row for each amendment"
         <| fun () ->
             let amends (rule: string) =
-                Regex.IsMatch(rule, @"^R1[234]\.|^R16\.[13]$|^R17\.([12678]|1[012])$|^R22\.17$")
+                Regex.IsMatch(rule, @"^R1[234]\.|^R16\.(1|3|11)$|^R17\.([12678]|1[012])$|^R22\.17$")
 
             let amendments = List.filter amends rulesOfTheProtocol
             Expect.equal (Set [ for cells in rows -> (names cells[0]).Head ]) (Set amendments) "amendments"

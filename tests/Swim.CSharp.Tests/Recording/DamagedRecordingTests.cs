@@ -74,7 +74,7 @@ public sealed class DamagedRecordingTests
                     // A checkpoint of that version is shorter.
                     Assert.EndsWith("contents", damage!.Message);
                     break;
-                case RecordingFormat.PreludeSize - 1 when bytes[at] is >= 4 and <= 7:
+                case RecordingFormat.PreludeSize - 1 when bytes[at] is >= 4 and <= 8:
                     // Those versions differ only in rules and in changes of state that this recording does not have.
                     Assert.Null(damage);
                     break;

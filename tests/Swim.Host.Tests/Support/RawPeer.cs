@@ -93,7 +93,10 @@ internal sealed class RawPeer : IDisposable
 
         while (HasReceived)
         {
-            packets.Add(await ReceiveAsync("what arrived already can be read"));
+            if (await ReceiveDatagramAsync("what arrived already can be read") is { } packet)
+            {
+                packets.Add(packet);
+            }
         }
 
         return packets;
@@ -102,10 +105,23 @@ internal sealed class RawPeer : IDisposable
     /// <summary>Waits for the next packet; <paramref name="what"/> says what for, if none comes.</summary>
     public async Task<RawPacket> ReceiveAsync(string what)
     {
-        var buffer = new byte[65536];
-        var length = await _socket.ReceiveAsync(buffer, Deadline.Token).AsTask().Within(what);
-        return RawPacket.Decode(buffer[..length]);
+        while (true)
+        {
+            if (await ReceiveDatagramAsync(what) is { } packet)
+            {
+                return packet;
+            }
+        }
     }
 
     public void Dispose() => _socket.Dispose();
+
+    /// <summary>Returns null for a segment. A member tries to open a stream of datagrams, because this peer refuses TCP.</summary>
+    private async Task<RawPacket?> ReceiveDatagramAsync(string what)
+    {
+        var buffer = new byte[65536];
+        var length = await _socket.ReceiveAsync(buffer, Deadline.Token).AsTask().Within(what);
+        var isSegment = ChannelSegment.Read(buffer.AsSpan(RawPacket.Tag.Length..length)) is not null;
+        return isSegment ? null : RawPacket.Decode(buffer[..length]);
+    }
 }

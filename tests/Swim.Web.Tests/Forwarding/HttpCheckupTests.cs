@@ -65,8 +65,10 @@ public sealed class HttpCheckupTests
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         var app = builder.Build();
         app.Run(context =>
-            Task.FromResult(context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable)
-        );
+        {
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            return Task.CompletedTask;
+        });
         await app.StartAsync(Deadline.Token);
         return app;
     }
