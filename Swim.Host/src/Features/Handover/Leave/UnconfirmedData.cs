@@ -92,7 +92,9 @@ internal sealed class UnconfirmedData(HostedMember member, ILifetimes lifetimes)
             transfer.AddLater(() =>
             {
                 transfer.AddItems(wanted, NoteAnswer);
-                transfer.AddAges(lifetimes, status.Role == HandoverRole.Fetching ? ItemsOf(data) : items);
+
+                // A successor that has a value may still lack its age, if the source of its fetch has left too early.
+                transfer.AddAges(lifetimes, ItemsOf(data));
             });
         }
     }
