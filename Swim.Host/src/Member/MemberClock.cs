@@ -28,6 +28,9 @@ internal sealed class MemberClock(DateTimeOffset startedAt) : TimeProvider
         return Math.Abs(jump) > TimeSpan.TicksPerSecond;
     }
 
+    /// <summary>Sets the clock without a reading of the time of day. The next <see cref="Set"/> still notices a jump.</summary>
+    public void Advance(long ticks) => (Now, _timeOfDay) = (ticks, _timeOfDay.AddTicks(ticks - Now));
+
     public long After(TimeSpan? wait) =>
         wait is { Ticks: var ticks } && ticks < Never - Now ? Now + ticks : Never;
 

@@ -124,6 +124,9 @@ internal sealed class Messenger
         }
     }
 
+    /// <summary>Replaces <see cref="SetTime"/> before a call that writes no frame.</summary>
+    public void Advance(long ticks) => _state.Clock.Advance(ticks);
+
     public void Update(OwnFacts facts)
     {
         if (_state.IsClosed)

@@ -12,7 +12,9 @@ internal sealed class DriverTimer(TimeProvider clock, ISerialQueue queue, Action
     private ITimer? _timer;
     private long _armedFor = MemberClock.Never;
 
-    public Moment Now => new(clock.GetElapsedTime(_startedAt).Ticks, clock.GetUtcNow());
+    public long Ticks => clock.GetElapsedTime(_startedAt).Ticks;
+
+    public Moment Now => new(Ticks, clock.GetUtcNow());
 
     /// <summary>Sets the timer, unless it is already set to fire by that time.</summary>
     public void RingBy(long dueAt)

@@ -21,6 +21,9 @@ internal static class Pool
     /// <inheritdoc cref="Run(Func{Task})"/>
     public static Task<T> Run<T>(Func<Task<T>> work) => Begin(work).Unwrap();
 
+    /// <summary>Replaces <see cref="Task.Yield"/>, which throws if the system refuses the pool a thread.</summary>
+    public static PoolAwaiter Yield() => default;
+
     /// <summary>Completes a task that runs its continuations on the pool, unless it has ended already.</summary>
     public static void Complete(TaskCompletionSource? source) =>
         Guard(static source => source?.TrySetResult(), source);

@@ -21,7 +21,7 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
             if (message.Kind == SwimMessageKind.Call)
             {
                 await running.AddAsync(message, stop).ConfigureAwait(false);
-                _ = Pool.Run(() => HandleCallAsync(message, running, stop));
+                _ = HandleCallAsync(message, running, stop);
             }
             else
             {
@@ -34,6 +34,9 @@ internal sealed class HandlerRun(NodeMessenger messenger, IMessageHandler handle
 
     private async Task HandleCallAsync(SwimMessage call, RunningCalls running, CancellationToken stop)
     {
+        // Calls run beside each other, also if their handler blocks.
+        await Pool.Yield();
+
         try
         {
             using var aborted = CancellationTokenSource.CreateLinkedTokenSource(call.CallAborted, stop);

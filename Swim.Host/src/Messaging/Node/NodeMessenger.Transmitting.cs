@@ -95,19 +95,26 @@ internal sealed partial class NodeMessenger
         Telemetry.Sent(OperationOf(kind), name, server, ErrorType(failure), duration);
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> TransmitOnceAsync(
+    private ValueTask<ReadOnlyMemory<byte>> TransmitOnceAsync(
         Transmission transmission,
         TimeSpan timeout,
         CancellationToken cancellationToken
     )
     {
-        if (Begin(transmission, timeout) is not { } ending)
+        Activate();
+        using var scope = Driver.EnterForMessage();
+        scope.Messenger.Transmissions.Begin(transmission, timeout);
+
+        if (transmission.HasEnded)
         {
-            return default;
+            return transmission.Failure is { } failure
+                ? ValueTask.FromException<ReadOnlyMemory<byte>>(failure)
+                : default;
         }
 
-        using var registration = cancellationToken.UnsafeRegister(Cancel, transmission);
-        return await ending.ConfigureAwait(false);
+        var ended = new TransmissionTask(this, transmission, cancellationToken).Task;
+        TestHost?.NoteWait(ended, $"the direct message {transmission.Name}", isBrief: false);
+        return new(ended);
     }
 
     /// <summary>
@@ -144,51 +151,6 @@ internal sealed partial class NodeMessenger
         }
 
         TimeSpan TimeLeft() => TimeSpan.FromTicks(Math.Max(1, (timeout - Clock.GetElapsedTime(began)).Ticks));
-    }
-
-    /// <summary>Begins a transmission, and returns a task for its result; null if the transmission has succeeded at once.</summary>
-    private Task<ReadOnlyMemory<byte>>? Begin(Transmission transmission, TimeSpan timeout)
-    {
-        Activate();
-        using var scope = Driver.Enter();
-        scope.Messenger.Transmissions.Begin(transmission, timeout);
-
-        return !transmission.HasEnded ? EndOf(transmission)
-            : transmission.Failure is { } failure ? Task.FromException<ReadOnlyMemory<byte>>(failure)
-            : null;
-    }
-
-    /// <summary>
-    /// Returns a task for the result of a transmission. The task completes on the scheduler, because the caller's code must not run under the
-    /// messenger's lock.
-    /// </summary>
-    private Task<ReadOnlyMemory<byte>> EndOf(Transmission transmission)
-    {
-        var ended = new TaskCompletionSource<ReadOnlyMemory<byte>>();
-        transmission.Ended = () => Scheduler.Post(Complete);
-        TestHost?.NoteWait(ended.Task, $"the direct message {transmission.Name}", isBrief: false);
-        return ended.Task;
-
-        void Complete()
-        {
-            if (transmission.Failure is { } failure)
-            {
-                ended.SetException(failure);
-            }
-            else
-            {
-                ended.SetResult(transmission.Reply);
-            }
-        }
-    }
-
-    private void Cancel(object? transmission, CancellationToken cancellationToken)
-    {
-        using var scope = Driver.Enter();
-        scope.Messenger.Transmissions.Cancel(
-            (Transmission)transmission!,
-            new OperationCanceledException(cancellationToken)
-        );
     }
 
     private async ValueTask<NodeIdentity> ResolveAsync(

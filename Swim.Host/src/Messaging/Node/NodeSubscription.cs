@@ -158,7 +158,7 @@ internal sealed class NodeSubscription : ISwimSubscription
     {
         SwimMessage? message;
 
-        using (var scope = _messenger.Driver.Enter())
+        using (var scope = _messenger.Driver.EnterForMessage())
         {
             message = ReadFrom(scope.Messenger);
         }
@@ -173,7 +173,7 @@ internal sealed class NodeSubscription : ISwimSubscription
         SwimMessage? message;
         arrival = null;
 
-        using (var scope = _messenger.Driver.Enter())
+        using (var scope = _messenger.Driver.EnterForMessage())
         {
             message = ReadFrom(scope.Messenger);
 
@@ -206,7 +206,7 @@ internal sealed class NodeSubscription : ISwimSubscription
 
     private void Reply(IncomingCall call, byte[] record)
     {
-        using var scope = _messenger.Driver.Enter();
+        using var scope = _messenger.Driver.EnterForMessage();
         scope.Messenger.Calls.Reply(call, record);
     }
 

@@ -14,7 +14,7 @@ internal sealed class RunningCalls(MessagingOptions options, TimeProvider clock,
     private static readonly TimeSpan WarnAfter = TimeSpan.FromSeconds(1);
 
     // The sizes of the calls that have ended. Only the reader of the subscription dequeues them, so the counts need no lock.
-    private readonly Channel<int> _ended = Channel.CreateUnbounded<int>();
+    private readonly Channel<int> _ended = Channel.CreateUnbounded<int>(new() { SingleReader = true });
     private int _count;
     private long _bytes;
     private bool _hasWarned;
@@ -24,9 +24,9 @@ internal sealed class RunningCalls(MessagingOptions options, TimeProvider clock,
     /// </summary>
     public async ValueTask AddAsync(SwimMessage call, CancellationToken stop)
     {
-        while (_ended.Reader.TryPeek(out _))
+        while (_ended.Reader.TryRead(out var size))
         {
-            await WaitForOneAsync(stop).ConfigureAwait(false);
+            Uncount(size);
         }
 
         if (MustWait(call))
@@ -76,9 +76,11 @@ internal sealed class RunningCalls(MessagingOptions options, TimeProvider clock,
     private bool HasRoomFor(SwimMessage call) =>
         _count < options.MaxCallsInFlight && _bytes + call.Size <= options.MaxBytesInHandler;
 
-    private async ValueTask WaitForOneAsync(CancellationToken stop)
+    private async ValueTask WaitForOneAsync(CancellationToken stop) =>
+        Uncount(await _ended.Reader.ReadAsync(stop).ConfigureAwait(false));
+
+    private void Uncount(int size)
     {
-        var size = await _ended.Reader.ReadAsync(stop).ConfigureAwait(false);
         _count--;
         _bytes -= size;
     }
