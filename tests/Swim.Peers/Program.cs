@@ -25,8 +25,10 @@ await (
     system switch
     {
         "swim" => SwimMember.RunAsync(builder, port, seedPort, key, Print),
+#if !NATIVE
         "akka" => AkkaMember.RunAsync(builder, port, seedPort, Print),
         "orleans" => OrleansMember.RunAsync(builder, port, seedPort, Print),
+#endif
         _ => builder.Build().RunAsync(),
     }
 );

@@ -23,6 +23,7 @@ internal sealed record PeerSystem(string Name, int FirstPort)
         new("akka", 14_000),
         new("orleans", 15_000),
         new("erlang", 16_000),
+        new("native", 17_000),
     ];
 
     public static string DotnetProgram => BuiltProgram.PathOf(Project, "Swim.Peers");
@@ -30,10 +31,13 @@ internal sealed record PeerSystem(string Name, int FirstPort)
     /// <summary>The folder with the built members of all systems, which is also their working directory.</summary>
     public static string Folder => Path.GetDirectoryName(DotnetProgram)!;
 
+    /// <summary>Swim's member, compiled with Native AOT.</summary>
+    public static string NativeProgram => Path.Combine(Folder, "aot", "Swim.Peers");
+
     public static string GoProgram => Path.Combine(Folder, "memberlist");
 
     /// <summary>Whether the system tells a program of a member that is suspected and not removed yet.</summary>
-    public bool ReportsDoubts => Name is "swim" or "akka";
+    public bool ReportsDoubts => Name is "swim" or "native" or "akka";
 
     /// <summary>Whether a minority continues when most members crash. Akka.Cluster shuts it down.</summary>
     public bool OutlivesMajority => Name != "akka";
@@ -45,6 +49,7 @@ internal sealed record PeerSystem(string Name, int FirstPort)
     public string[] CommandFor(int port, int seedPort) =>
         Name switch
         {
+            "native" => [NativeProgram, "swim", $"{port}", $"{seedPort}", ClusterKey.Text],
             "memberlist" => [GoProgram, $"{port}", $"{seedPort}", ClusterKey.Text],
             "serf" =>
             [

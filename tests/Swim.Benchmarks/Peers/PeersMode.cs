@@ -50,6 +50,15 @@ internal sealed class PeersMode(PeerSystem[] systems, int size, int lossPercent)
         // The libraries of Swim were built with this program.
         await Tools.RunAsync(new("dotnet", ["build", project, "-c", configuration, "--no-dependencies"]));
 
+        if (Has("native"))
+        {
+            var folder = Path.GetDirectoryName(PeerSystem.NativeProgram)!;
+            string[] settings = ["-p:Precompile=NativeAot", "-p:BuildProjectReferences=false"];
+            await Tools.RunAsync(
+                new("dotnet", ["publish", project, "-c", configuration, "-o", folder, .. settings])
+            );
+        }
+
         if (Has("memberlist"))
         {
             await Tools.BuildWithMemberlistAsync("memberlist", PeerSystem.GoProgram);
