@@ -188,6 +188,11 @@ internal sealed class RecordReader(Messenger messenger, MessengerState state)
         if (!reader.HasFailed && inbox is not null)
         {
             messenger.Subscriptions.OnGap(channel, inbox, count is 0 or > long.MaxValue ? null : (long)count);
+
+            if (!reader.Rest.IsEmpty && reader.ReadNumber<ulong>() == 1)
+            {
+                messenger.Credit.FallBehind(channel, inbox);
+            }
         }
 
         return !reader.HasFailed;

@@ -26,7 +26,7 @@ internal sealed class Inbox(string name, uint serial, NameOwner owner, Allowance
     /// <summary>The channels whose other ends were asked to wait.</summary>
     public HashSet<PeerChannel> Paused { get; } = [];
 
-    /// <summary>Whether a sender has skipped a full queue, which has not been emptied since. <see cref="QueueCredit"/> sets this property.</summary>
+    /// <summary>Whether a publish has timed out at a full queue, which has not been emptied since. <see cref="QueueCredit"/> sets this property.</summary>
     public bool IsBehind { get; set; }
 
     public long GrantedAt { get; set; }

@@ -41,8 +41,8 @@ internal sealed class QueueCredit(Messenger messenger, MessengerState state)
         }
     }
 
-    /// <summary>Handles a gap. If its sender had been asked to wait, the application's handler is too slow, and must first empty its queue.</summary>
-    public void OnGap(PeerChannel channel, Inbox inbox)
+    /// <summary>Handles a gap after a timeout. If its sender had been asked to wait, the application's handler is too slow, and must first empty its queue.</summary>
+    public void FallBehind(PeerChannel channel, Inbox inbox)
     {
         if (inbox is { IsBehind: false, Owner: NameOwner.Application } && inbox.Paused.Contains(channel))
         {

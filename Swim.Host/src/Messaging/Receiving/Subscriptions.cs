@@ -264,7 +264,6 @@ internal sealed class Subscriptions(Messenger messenger, MessengerState state)
     {
         inbox.Sources.TryAdd(channel, new InboxSource(state.Now, IsPublisher: false));
         inbox.Subscribers.ForEach(subscriber => subscriber.AddGap(channel.Peer.Identity, count));
-        messenger.Credit.OnGap(channel, inbox);
     }
 
     /// <summary>Queues a Farewell or Vanished mark for each subscription to which the process at the other end sends.</summary>

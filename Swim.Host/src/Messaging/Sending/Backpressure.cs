@@ -150,7 +150,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
     {
         if (lane.Missed > 0)
         {
-            var gap = ChannelRecords.Gap(lane.Name, lane.Missed);
+            var gap = ChannelRecords.Gap(lane.Name, lane.Missed, lane.IsBehind);
             lane.Missed = 0;
             messenger.Writer.Append(lane.Channel, gap);
         }
@@ -212,7 +212,7 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
 
     private void Wait(Lane lane, Transmission transmission)
     {
-        lane.BlockedSince = lane.Waiters.Count == 0 ? state.Now : lane.BlockedSince;
+        lane.BlockedSince = lane.Waiters.Count == 0 && !lane.HasLostWaiter ? state.Now : lane.BlockedSince;
         transmission.Waiters ??= [];
         transmission.Waiters.Add(lane.Waiters.AddLast(new Waiter(lane, transmission)));
 

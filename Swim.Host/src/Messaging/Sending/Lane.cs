@@ -18,6 +18,9 @@ internal sealed class Lane(PeerChannel channel, string name)
     /// <summary>When the lane became blocked or last made progress.</summary>
     public long BlockedSince { get; set; }
 
+    /// <summary>Whether a publish has stopped waiting since the last progress. The next one then continues its wait, although the lane was empty.</summary>
+    public bool HasLostWaiter { get; set; }
+
     /// <summary>Whether a publish has timed out in this lane, and the subscriber has not caught up since.</summary>
     public bool IsBehind { get; set; }
 
@@ -53,6 +56,7 @@ internal sealed class Lane(PeerChannel channel, string name)
     {
         _missedBehind -= node.Value.MissedBehind;
         Miss(node.Previous, node.Value.MissedBehind + (isMissed ? 1 : 0));
+        HasLostWaiter |= isMissed;
         Waiters.Remove(node);
         node.Value.Transmission.Waiters!.Remove(node);
     }

@@ -84,6 +84,7 @@ internal sealed class SlowSubscribers(Messenger messenger, MessengerState state)
     public void NoteProgress(Lane lane)
     {
         lane.BlockedSince = state.Now;
+        lane.HasLostWaiter = false;
 
         if (lane.IsBehind && lane.Channel.HasRoomFor(lane.Name))
         {

@@ -61,7 +61,7 @@ internal static partial class Log
     [LoggerMessage(
         97,
         LogLevel.Warning,
-        "The member stopped before the handler of '{Name}' had read all its messages ({Count} were left), because the time for the shutdown was over. Check whether the handler hangs, or raise the host's ShutdownTimeout"
+        "The member stopped before the handler of '{Name}' had read all its messages ({Count} were left), because the time for the shutdown was over, or the handler was already missing messages. Check whether the handler hangs or is too slow, or raise the host's ShutdownTimeout"
     )]
     public static partial void MessagesUnhandled(ILogger logger, string name, int count);
 

@@ -145,7 +145,11 @@ internal static class ChannelRecords
     public static byte[] Cancel(ulong callId) => Of(RecordKind.Cancel, name: null, callId);
 
     /// <summary>Writes a Gap record, which reports missing messages. A count of null means that their number is not known.</summary>
-    public static byte[] Gap(string name, long? count) => Of(RecordKind.Gap, name, (ulong)(count ?? 0));
+    /// <param name="isBehind">Whether the receiver has missed them because it reads too slowly.</param>
+    public static byte[] Gap(string name, long? count, bool isBehind = false) =>
+        isBehind
+            ? Of(RecordKind.Gap, name, (ulong)(count ?? 0), 1)
+            : Of(RecordKind.Gap, name, (ulong)(count ?? 0));
 
     public static byte[] Started(string name, uint serial, ulong ticksSinceMissed) =>
         Of(RecordKind.Started, name, serial, ticksSinceMissed);

@@ -121,6 +121,47 @@ public sealed class SickSubscriberTests : ChannelTest
         Assert.All(_requests[^100..], one => Assert.True(one is { Seconds: 0, Publish.Failure: null }));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void R20_5_A_hung_subscriber_is_found_by_a_publisher_that_cancels_one_publish_after_another(
+        bool isLocal
+    )
+    {
+        var (from, _, _, _) = Three(isLocal);
+        Request(from, seconds: 4, cancelAfter: 0.01);
+
+        for (var count = 0; count < 5; count++)
+        {
+            Request(from, seconds: 0.05, cancelAfter: 3);
+            Cluster.Run(3);
+        }
+
+        Assert.True(_requests[^1] is { Seconds: 0, Publish.Failure: null });
+    }
+
+    [Theory]
+    [InlineData("is cancelled")]
+    [InlineData("skips a subscriber that has left")]
+    public void R20_5_A_steady_subscriber_is_not_behind_because_a_publish(string what)
+    {
+        var (from, _, steady, to) = Three();
+        ReadSlowly(steady, 0.5, 20);
+        Request(from, seconds: 5, cancelAfter: what == "is cancelled" ? 0.01 : null);
+
+        if (what != "is cancelled")
+        {
+            Leave(from, to);
+        }
+
+        Cluster.Run(3);
+        Assert.False(steady.Subscriber.Inbox.IsBehind);
+        Assert.Equal(0, to.Logged(108));
+        steady.IsReading = true;
+        Cluster.Run(1);
+        Assert.Contains(steady.Read, one => one.Kind == SwimMessageKind.Gap);
+    }
+
     [Fact]
     public void R20_5_At_MaxWaitingBytes_the_subscribers_with_room_still_get_each_publish()
     {
@@ -140,10 +181,7 @@ public sealed class SickSubscriberTests : ChannelTest
         Request(from, seconds: 5);
         Assert.Null(_requests[^1].Seconds);
 
-        var metadata = to.Member.Snapshot.GetMetadata(to.Identity);
-        from.Messages.Call(messenger =>
-            messenger.Update(new PeerFacts(to.Identity, Standing.Left, metadata))
-        );
+        Leave(from, to);
         Request(from, seconds: 1);
 
         Assert.All(_requests, one => Assert.True(one is { Seconds: < 3, Publish.Failure: null }));
@@ -193,6 +231,13 @@ public sealed class SickSubscriberTests : ChannelTest
             member.Messages.Call(messenger => messenger.Tick());
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
+    }
+
+    /// <summary>Tells a publisher that a member has left, whose process keeps running.</summary>
+    private static void Leave(VirtualMachine from, VirtualMachine to)
+    {
+        var facts = new PeerFacts(to.Identity, Standing.Left, to.Member.Snapshot.GetMetadata(to.Identity));
+        from.Messages.Call(messenger => messenger.Update(facts));
     }
 
     /// <summary>A publisher, a subscriber that reads, and one that does not.</summary>
