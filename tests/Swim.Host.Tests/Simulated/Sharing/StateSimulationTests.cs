@@ -32,6 +32,11 @@ public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSee
     [Fact, Trait("Tier", "Long")]
     public void R17_7_one_disturbance_loses_nothing() => Disturbed.Play(1, 40);
 
+    /// <summary>The oldest member of a new cluster has a slow link, and the others write megabytes while they wait for it.</summary>
+    [Fact, Trait("Tier", "Slow")]
+    public void R17_7_the_first_member_does_not_wait_for_the_writes_of_those_that_wait_for_it() =>
+        Disturbed.Play(794156525, 794156525);
+
     /// <summary>Eight members fetch over slow links, so the stream to the successor carries nothing new for over ten seconds.</summary>
     [Fact, Trait("Tier", "Slow")]
     public void R16_8_a_member_that_has_left_keeps_using_datagrams_on_a_congested_link() =>

@@ -33,6 +33,15 @@ internal sealed class MissingItems(HostedMember member)
             _ => false,
         };
 
+    /// <summary>Stops waiting for the values that were written at this version or later.</summary>
+    public void ForgetValuesSince(ulong version)
+    {
+        foreach (var notice in _values.Values.Where(one => one.Version >= version).ToList())
+        {
+            _values.Remove(notice.Key);
+        }
+    }
+
     /// <summary>Returns whether a peer that names this item has a version of a missing value.</summary>
     public bool IsWanted(SharedItem<NodeIdentity> item) =>
         item.Kind == SharedItemKind.State

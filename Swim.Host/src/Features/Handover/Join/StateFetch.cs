@@ -232,6 +232,13 @@ internal sealed class StateFetch(
 
         var verdict = new NewClusterRule(member, Sources, clock.GetElapsedTime(_beganAt)).Verdict;
         _hasSyncThatCounts = verdict == NewClusterVerdict.First;
+
+        // All others wait for this member, so it must not wait for what they have written meanwhile.
+        if (_hasSyncThatCounts && !Sources.HasHandover)
+        {
+            missing.ForgetValuesSince(_beganAtVersion);
+        }
+
         Sources.CheckPorts(verdict == NewClusterVerdict.AwaitsFormerSources ? Sources.Former : []);
     }
 
