@@ -267,10 +267,10 @@ let tests =
                 let healthy =
                     $"The observations of web-1 ({first.EndPoint}) show no problem with web-1 ({first.EndPoint})."
 
-                Expect.stringContains
-                    (Tool.succeed $"why --agent {first.Url}").Output
-                    $"in the view of web-1 ({first.EndPoint})"
-                    "the list names who was asked"
+                // On a busy machine, an agent that is still starting can be suspected until it refutes.
+                eventually "the list names who was asked" (fun () ->
+                    (Tool.succeed $"why --agent {first.Url}").Output.Contains
+                        $"in the view of web-1 ({first.EndPoint})")
 
                 Expect.stringStarts (why "web-1").Output healthy "by name"
                 Expect.stringStarts (why first.EndPoint).Output healthy "by address"
