@@ -151,8 +151,8 @@ internal sealed class SlowSubscribers(Messenger messenger, MessengerState state)
             node = next;
         }
 
-        // The gap tells the subscriber that it has fallen behind.
-        if (isSubscribed)
+        // The gap tells the subscriber that it has fallen behind. Another process gets it with the echo of its next ping.
+        if (isSubscribed && lane.Channel.IsLocal)
         {
             messenger.Backpressure.ReportMissed(lane);
         }
