@@ -35,7 +35,7 @@ public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSee
     /// <summary>The oldest member of a new cluster has a slow link, and the others write megabytes while they wait for it.</summary>
     [Fact, Trait("Tier", "Slow")]
     public void R17_7_the_first_member_does_not_wait_for_the_writes_of_those_that_wait_for_it() =>
-        Disturbed.Play(794156525, 794156525);
+        Assert.Null(Disturbed.Try(Disturbed.ScenarioOf(794156525).With([1])).Failure);
 
     /// <summary>Eight members fetch over slow links, so the stream to the successor carries nothing new for over ten seconds.</summary>
     [Fact, Trait("Tier", "Slow")]
