@@ -48,7 +48,13 @@ public sealed class AgentTraceTests
             var agents = await cluster.FormAsync();
             var (first, frozen, killed) = (agents[0], agents[1], agents[2]);
 
-            // Usually both survivors suspect it, and so each confirms the other's suspicion.
+            // A frozen agent keeps its ports open, so both others suspect it, and each confirms the other's suspicion.
+            await frozen.Process.SignalAsync("STOP");
+            var confirmedDown = await first.LosesAsync(frozen);
+            await frozen.Process.SignalAsync("CONT");
+            await first.SeesRefutedAsync(confirmedDown);
+
+            // The closed ports of a killed agent end its suspicion.
             await killed.Process.SignalAsync("KILL");
             var down = await first.LosesAsync(killed);
             var restarted = await cluster.StartAsync(killed.EndPoint, first);
