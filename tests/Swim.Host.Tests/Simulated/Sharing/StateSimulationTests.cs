@@ -37,6 +37,11 @@ public sealed class StateSimulationTests() : SimulationTests(Simulator, FixedSee
     public void R17_7_the_first_member_does_not_wait_for_the_writes_of_those_that_wait_for_it() =>
         Assert.Null(Disturbed.Try(Disturbed.ScenarioOf(794156525).With([1])).Failure);
 
+    /// <summary>A transfer waits in a slow stream for longer than the handover's timeout, and then its successor leaves too.</summary>
+    [Fact, Trait("Tier", "Slow")]
+    public void R17_8_the_timeout_begins_again_when_a_successor_is_gone() =>
+        Assert.Null(Disturbed.Try(Disturbed.ScenarioOf(794156525).With([1, 2])).Failure);
+
     /// <summary>Eight members fetch over slow links, so the stream to the successor carries nothing new for over ten seconds.</summary>
     [Fact, Trait("Tier", "Slow")]
     public void R16_8_a_member_that_has_left_keeps_using_datagrams_on_a_congested_link() =>

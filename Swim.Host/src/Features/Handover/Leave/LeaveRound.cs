@@ -136,7 +136,12 @@ internal sealed class LeaveRound
 
     public void Advance()
     {
-        _attempts.RemoveAll(one => _search.HasFoundGone(one.Requests.Peer));
+        // The wait for a successor that is gone says nothing about the other members, so the search for the next gets a whole timeout.
+        if (_attempts.RemoveAll(one => _search.HasFoundGone(one.Requests.Peer)) > 0)
+        {
+            _departure.NoteProgress();
+        }
+
         var advancing = _attempts.Find(one => !IsStalled(one)) ?? TryBeginTransfer();
         State = advancing switch
         {
