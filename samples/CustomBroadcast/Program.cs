@@ -48,12 +48,13 @@ internal sealed class Settings(string member) : IBroadcastHandler<NodeIdentity, 
     {
         key = null;
 
+        // A later release may send another format. Invalid would also discard the broadcasts behind it in the packet.
         if (
             Encoding.UTF8.GetString(data).Split('=', 3) is not [var name, var digits, var value]
             || !int.TryParse(digits, CultureInfo.InvariantCulture, out var version)
         )
         {
-            return BroadcastVerdict.Invalid;
+            return BroadcastVerdict.Stale;
         }
 
         // Gossip repeats each broadcast, and it ends only because the members call the repetitions stale.

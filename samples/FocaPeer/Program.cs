@@ -3,7 +3,7 @@ using Swim;
 using Swim.Foca;
 using Swim.Host;
 
-// Joins services in Rust that use foca 1.0, and prints who comes and goes until Ctrl+C.
+// Joins services in Rust that use foca 1.0 or 2.0, and prints who comes and goes until Ctrl+C.
 if (args is not [var bind, var seed, .. ([] or ["no-key"]) and var acknowledged])
 {
     Console.Error.WriteLine("Type: dotnet run --project samples/FocaPeer -- 127.0.0.1:9011 127.0.0.1:9001");
@@ -26,9 +26,9 @@ await using var node = SwimNode.Start(
         BindEndPoint = IPEndPoint.Parse(bind),
         Seeds = [SeedAddress.Parse(seed)],
         AcknowledgedChecks = acknowledged,
-        // The same as in Rust: Config::new_lan(10) and BincodeCodec(bincode::config::standard()).
+        // The same as in Rust: Config::new_lan(10) and PostcardCodec.
         Config = SwimConfig.FocaLan(10),
-        WireProtocol = FocaProtocol.ForNodes(FocaFormat.Bincode, ignoresRefutedDowns: true),
+        WireProtocol = FocaProtocol.ForNodes(FocaFormat.Postcard, ignoresRefutedDowns: true),
     }
 );
 

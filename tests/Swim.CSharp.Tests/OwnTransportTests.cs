@@ -4,19 +4,24 @@ namespace Swim.CSharp.Tests;
 public sealed class OwnTransportTests
 {
     [Theory]
-    [InlineData(1, "new")]
-    [InlineData(4095, "new")]
-    [InlineData(4096, "old")]
-    [InlineData(long.MaxValue - 1, "old")]
-    public void A_member_keeps_its_own_fields_if_its_renewals_can_overtake_its_predecessor(
-        long lead,
-        string machine
-    )
+    [InlineData(1)]
+    [InlineData(4095)]
+    public void A_member_keeps_its_own_fields_if_its_renewals_can_overtake_its_predecessor(long lead)
     {
         IIdentity<Site> own = new Site("new", 0);
 
         Assert.True(own.TryRenewAbove(new Site("old", lead), out var renewed));
-        Assert.Equal(new Site(machine, lead + 1), renewed);
+        Assert.Equal(new Site("new", lead + 1), renewed);
+    }
+
+    [Theory]
+    [InlineData(4096)]
+    [InlineData(long.MaxValue - 1)]
+    public void A_member_never_takes_the_fields_of_its_predecessor(long lead)
+    {
+        IIdentity<Site> own = new Site("new", 0);
+
+        Assert.False(own.TryRenewAbove(new Site("old", lead), out _));
     }
 
     [Fact]

@@ -8,9 +8,12 @@ public sealed class SampleTests
     public async Task Members_on_another_transport_find_each_other_and_notice_who_is_gone()
     {
         await using var sample = new SampleProcess("CustomTransport");
+        await sample.LineAsync("=> the property test has passed");
         await sample.LineAsync("=> all know each other");
+        await sample.LineAsync("=> the broadcast has arrived");
         await sample.LineAsync("=> the crash is detected");
-        await sample.LineAsync("=> the first is alone");
+        await sample.LineAsync("=> the seed has left");
+        await sample.LineAsync("=> the restarted member has joined without its seed");
         await sample.EndsAsync();
     }
 
@@ -37,6 +40,7 @@ public sealed class SampleTests
     [InlineData("cs", "OwnIdentity/Program.cs", 0)]
     [InlineData("cs", "OwnIdentity/Program.cs", 1)]
     [InlineData("cs", "CustomBroadcast/Program.cs", 4)]
+    [InlineData("cs", "CustomTransport/PropertyTest.cs", 5)]
     [InlineData("fsharp", "PureStep/Program.fs", 0)]
     [InlineData("fsharp", "FSharpHost/Program.fs", 0, "fsharp.md")]
     public void The_code_of_the_guide_is_part_of_its_sample(

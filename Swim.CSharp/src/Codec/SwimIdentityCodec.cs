@@ -7,7 +7,7 @@ namespace Swim;
 /// member records.
 /// </summary>
 /// <remarks>
-/// It corresponds to foca's bincode and postcard codecs. An identity should be short, because a packet of
+/// It corresponds to foca's postcard codec. An identity should be short, because a packet of
 /// <see cref="SwimConfig.MaxPacketSize"/> bytes must have room for three in its header and two in a record, each with two bytes for its length. Any thread may use the codec.
 /// </remarks>
 /// <typeparam name="TIdentity">The type of the members' identities.</typeparam>

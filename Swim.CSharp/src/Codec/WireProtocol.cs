@@ -89,7 +89,7 @@ public static class WireProtocol
         new("", codec, isFoca: false);
 
     /// <summary>
-    /// Creates the wire protocol of the Rust crate foca 1.0, for clusters that mix Swim and foca members. The
+    /// Creates the wire protocol of the Rust crate foca 1.0 and 2.0, for clusters that mix Swim and foca members. The
     /// package Swim.Foca has the codecs.
     /// </summary>
     /// <param name="name">

@@ -10,7 +10,9 @@ namespace Swim;
 /// All methods must be pure. Equal identities have the same address, and identities with the same address
 /// have the same address hash code. The default value of a struct is not a valid identity. Of two different
 /// identities with one address, exactly one must win, whichever of the two is asked; otherwise members may
-/// disagree permanently. Corresponds to foca's <c>Identity</c>.
+/// disagree permanently. An identity that a codec has written and read must equal the original, so compare arrays and lists by their
+/// contents. The constructor of a member checks these rules for its own identity, and <see cref="SwimTraceCheck"/> for several identities.
+/// Corresponds to foca's <c>Identity</c>.
 /// </remarks>
 /// <typeparam name="TSelf">The type of the identity itself.</typeparam>
 public interface IIdentity<TSelf> : IEquatable<TSelf>
@@ -47,8 +49,8 @@ public interface IIdentity<TSelf> : IEquatable<TSelf>
     /// <remarks>
     /// A member needs this when it restarts with a clock that is behind, so that others know a newer identity
     /// at its address. The default implementation renews this identity until it wins, at most 4,096 times.
-    /// If that is not enough, it renews the rival, and so takes over the rival's other fields. Implement the
-    /// method if your identities hold more than an address and a generation.
+    /// If that is not enough, it returns false, and the member cannot join until the others have forgotten the
+    /// rival. Implement the method if your generations come from a clock.
     /// </remarks>
     /// <param name="rival">Another identity with the same address, which wins over this one.</param>
     /// <param name="renewed">The new identity.</param>
@@ -69,7 +71,8 @@ public interface IIdentity<TSelf> : IEquatable<TSelf>
 
             if (count == MaxRenewals || !latest.TryRenew(out renewed))
             {
-                return rival.TryRenew(out renewed);
+                renewed = default;
+                return false;
             }
         }
 

@@ -21,7 +21,8 @@ public readonly struct NodeIdentity
     : IIdentity<NodeIdentity>,
         IEquatable<NodeIdentity>,
         IComparable<NodeIdentity>,
-        IComparable
+        IComparable,
+        IParsable<NodeIdentity>
 {
     // The halves of AddressBits. With a UInt128 among the fields, ReadyToRun could compile no method that takes or returns an identity.
     private readonly ulong _upper;
@@ -180,6 +181,26 @@ public readonly struct NodeIdentity
     /// </summary>
     public override string ToString() =>
         _port == 0 ? "(none)" : string.Create(CultureInfo.InvariantCulture, $"{EndPoint}#{Generation}");
+
+    /// <summary>Parses an identity in the format of <see cref="ToString"/>.</summary>
+    /// <exception cref="FormatException">The text is not a valid identity.</exception>
+    public static NodeIdentity Parse(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return TryParse(text, out var identity)
+            ? identity
+            : throw new FormatException(
+                "An identity must be ADDRESS:PORT#GENERATION, such as 10.0.0.1:7946#1764000000000000."
+            );
+    }
+
+    static NodeIdentity IParsable<NodeIdentity>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<NodeIdentity>.TryParse(
+        string? s,
+        IFormatProvider? provider,
+        out NodeIdentity result
+    ) => TryParse(s, out result);
 
     /// <summary>
     /// Parses an identity in the format of <see cref="ToString"/>, such as

@@ -25,6 +25,14 @@ public sealed partial class SwimInstance<TIdentity>
         }
     }
 
+    private static void RequireContract(TIdentity identity, ICodec<TIdentity> codec)
+    {
+        if (IdentityContract.FaultOf(identity, codec) is { } fault)
+        {
+            throw new ArgumentException(fault, nameof(identity));
+        }
+    }
+
     private static MemberRecord<TIdentity> CheckedRecord(MemberRecord<TIdentity> member)
     {
         if (IsDefault(member.Identity) || member.Status > MemberStatus.Down)

@@ -7,8 +7,8 @@ public sealed partial class SwimInstance<TIdentity>
 {
     /// <summary>Sends a request to join the cluster that <paramref name="destination"/> belongs to.</summary>
     /// <remarks>
-    /// The request is one packet, which can be lost. Repeat the call about once a second while
-    /// <see cref="ConnectionState"/> is Idle.
+    /// The request is one packet, which can be lost. Repeat the call about once a second until
+    /// <see cref="HandleData"/> has accepted a packet, and whenever <see cref="ConnectionState"/> is Idle.
     /// </remarks>
     /// <param name="destination">The member to ask. Only its address needs to be right.</param>
     /// <param name="runtime">The runtime that sends packets, schedules timers and receives events.</param>
@@ -67,10 +67,12 @@ public sealed partial class SwimInstance<TIdentity>
     /// <exception cref="SwimException">
     /// <see cref="SwimError.SameIdentity"/>: the identity is the current one, or has its address and does not win over it.
     /// </exception>
+    /// <exception cref="ArgumentException">The identity breaks a rule of <see cref="IIdentity{TSelf}"/>, which the message names.</exception>
     public void ChangeIdentity(TIdentity identity, ISwimRuntime<TIdentity> runtime)
     {
         ThrowIfDefault(identity);
         ArgumentNullException.ThrowIfNull(runtime);
+        RequireContract(identity, _protocol.Codec);
         var identities = _driver.Rules.Identities;
 
         // R6.2

@@ -41,7 +41,8 @@ public sealed partial class SwimInstance<TIdentity>
     /// choices, so give each member a different one.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// The identity is the default value, or a field of the configuration is out of bounds; the message names it.
+    /// The identity is the default value or breaks a rule of <see cref="IIdentity{TSelf}"/>, or a field of the configuration is out of bounds. The
+    /// message names the rule or the field.
     /// </exception>
     public SwimInstance(TIdentity identity, SwimConfig config, ICodec<TIdentity> codec, ulong randomSeed)
         : this(identity, config, WireProtocol.Swim(codec), randomSeed) { }
@@ -59,7 +60,8 @@ public sealed partial class SwimInstance<TIdentity>
     /// The seed of every random choice that the member makes. Give each member a different one.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// The identity is the default value, or a field of the configuration is out of bounds; the message names it.
+    /// The identity is the default value or breaks a rule of <see cref="IIdentity{TSelf}"/>, or a field of the configuration is out of bounds. The
+    /// message names the rule or the field.
     /// </exception>
     public SwimInstance(
         TIdentity identity,
@@ -80,6 +82,7 @@ public sealed partial class SwimInstance<TIdentity>
         ThrowIfDefault(identity);
         ArgumentNullException.ThrowIfNull(protocol);
         config.Validate();
+        RequireContract(identity, protocol.Codec);
         _protocol = protocol;
         _format = protocol.CreateFormat();
         _broadcasts = broadcasts;
@@ -111,7 +114,8 @@ public sealed partial class SwimInstance<TIdentity>
     /// <param name="handler">Receives the custom broadcasts, and decides which are new.</param>
     /// <typeparam name="TKey">The type of the key by which the handler identifies a broadcast.</typeparam>
     /// <exception cref="ArgumentException">
-    /// The identity is the default value, or a field of the configuration is out of bounds; the message names it.
+    /// The identity is the default value or breaks a rule of <see cref="IIdentity{TSelf}"/>, or a field of the configuration is out of bounds. The
+    /// message names the rule or the field.
     /// </exception>
     [SuppressMessage("Design", "CA1000", Justification = "The key is a type of this one constructor only.")]
     public static SwimInstance<TIdentity> WithCustomBroadcast<TKey>(
@@ -138,7 +142,8 @@ public sealed partial class SwimInstance<TIdentity>
     /// <param name="handler">Receives the custom broadcasts, and decides which are new.</param>
     /// <typeparam name="TKey">The type of the key by which the handler identifies a broadcast.</typeparam>
     /// <exception cref="ArgumentException">
-    /// The identity is the default value, or a field of the configuration is out of bounds; the message names it.
+    /// The identity is the default value or breaks a rule of <see cref="IIdentity{TSelf}"/>, or a field of the configuration is out of bounds. The
+    /// message names the rule or the field.
     /// </exception>
     [SuppressMessage("Design", "CA1000", Justification = "The key is a type of this one constructor only.")]
     public static SwimInstance<TIdentity> WithCustomBroadcast<TKey>(
@@ -172,6 +177,10 @@ public sealed partial class SwimInstance<TIdentity>
 
     /// <summary>The current identity of the local member.</summary>
     public TIdentity Identity => _driver.State.Identity;
+
+    internal WireProtocol<TIdentity> Wire => _protocol;
+
+    internal BroadcastAdapter<TIdentity> Broadcasts => _broadcasts;
 
     /// <summary>How often this member refuted a suspicion under its identity (R5.2).</summary>
     internal ushort Incarnation => _driver.State.Incarnation;

@@ -69,6 +69,8 @@ type internal MemberDriver<'Id when 'Id: equality>
         for index in 0 .. effects.Count - 1 do
             match effects[index] with
             | Send packet -> error <- first error (handler.Send &packet)
+            // R3.2: a timer that is never due needs no place in the runtime, whose clock would overflow.
+            | Schedule(_, after) when after = System.TimeSpan.MaxValue -> ()
             | Schedule(timer, after) -> handler.Schedule(timer, after)
             | Notify event -> handler.Notify &event
             | Deliver item -> handler.Deliver item

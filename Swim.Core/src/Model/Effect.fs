@@ -14,6 +14,7 @@ type Effect<'Id when 'Id: equality> =
         /// The packet that the host must send.
         Packet<'Id>
     /// Asks the host to set a timer, and to pass it back once as a `TimerFired` event after the delay.
+    /// A timer whose delay is `TimeSpan.MaxValue` is never due.
     | Schedule of
         /// The timer that the host must pass back when it is due.
         timer: Timer<'Id> *

@@ -64,7 +64,8 @@ type SwimConfig =
         SuspectToDownAfter: TimeSpan
         // R12.7
         /// How long the record of a Down member is kept. A tombstone then keeps delayed packets from
-        /// restoring the member for the same time again. It must be more than zero and at most 49 days.
+        /// restoring the member for the same time again. It must be more than zero and at most 49 days, or
+        /// `Timeout.InfiniteTimeSpan` or `TimeSpan.MaxValue` to keep the record for ever.
         RemoveDownAfter: TimeSpan
         // R18.4
         /// The maximum number of other members in the table, including Down ones; at least 1. When the table
@@ -252,6 +253,19 @@ type SwimConfig =
     /// The upper bound of `SuspicionConfirmations`.
     static member internal MaxConfirmations: int = 15
 
+    /// The longest delay that the timers of .NET accept, in whole days.
+    static member internal MaxDuration: TimeSpan = TimeSpan.FromDays 49.0
+
+    /// R3.2: the delay of `RemoveDown`, which is `TimeSpan.MaxValue` if that timer is never due.
+    member internal config.DownLifetime: TimeSpan =
+        if config.RemoveDownAfter = Threading.Timeout.InfiniteTimeSpan then
+            TimeSpan.MaxValue
+        else
+            config.RemoveDownAfter
+
+    /// R12.7, R17.2: how long a tombstone or the trace of an event is kept. That ends even if Down records stay, because each restart leaves a trace.
+    member internal config.TraceLifetime: TimeSpan = min config.DownLifetime SwimConfig.MaxDuration
+
     // R10.1
     /// Returns one fault for each field that is out of bounds, or an empty list if the configuration is
     /// valid.
@@ -262,11 +276,10 @@ type SwimConfig =
             if not isGood then
                 faults.Add { Field = field; Bound = bound }
 
+        let isDuration (value: TimeSpan) = value > TimeSpan.Zero && value <= SwimConfig.MaxDuration
+
         let duration field (value: TimeSpan) =
-            check
-                (value > TimeSpan.Zero && value <= TimeSpan.FromDays 49.0)
-                field
-                "must be more than zero and at most 49 days"
+            check (isDuration value) field "must be more than zero and at most 49 days"
 
         let range field (low: int) (high: int) value =
             check (value >= low && value <= high) field $"must be from {low.ToString()} to {high.ToString()}"
@@ -282,7 +295,12 @@ type SwimConfig =
         range "IndirectProbes" 1 255 config.IndirectProbes
         range "MaxTransmissions" 1 255 config.MaxTransmissions
         duration "SuspectToDownAfter" config.SuspectToDownAfter
-        duration "RemoveDownAfter" config.RemoveDownAfter
+
+        check
+            (isDuration config.RemoveDownAfter || config.DownLifetime = TimeSpan.MaxValue)
+            "RemoveDownAfter"
+            "must be more than zero and at most 49 days, or Timeout.InfiniteTimeSpan for never"
+
         check (config.MaxMembers >= 1) "MaxMembers" "must be at least 1"
         range "MaxPacketSize" 128 65507 config.MaxPacketSize
         range "TransmissionMultiplier" 0 50 config.TransmissionMultiplier

@@ -22,7 +22,7 @@ module internal Forgetting =
                 if not (step.State.Members.Rows[position].Remarks.IsOurViewAlone) then
                     step.Schedule(
                         RemoveTombstone step.State.Tombstones.NextSequence,
-                        step.Rules.Config.RemoveDownAfter
+                        step.Rules.Config.TraceLifetime
                     )
 
                     step.SetTombstones(Tombstones.add step.Identities step.Owner known step.State.Tombstones)

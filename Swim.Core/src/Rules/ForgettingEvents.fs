@@ -25,7 +25,7 @@ module internal ForgettingEvents =
         if known < 0 || ItemTable.isNewer step.Identities items[known] trace then
             let row = { Item = trace; IsSpent = true }
             step.SetShared { shared with Items = ItemTable.put step.Identities step.Owner known row items }
-            step.Schedule(ForgetEvent(trace.Owner, trace.Version), step.Rules.Config.RemoveDownAfter)
+            step.Schedule(ForgetEvent(trace.Owner, trace.Version), step.Rules.Config.TraceLifetime)
         else
             step.SetShared { shared with Items = items }
 

@@ -16,7 +16,7 @@ module internal Merging =
         : Merged =
         match record.Status with
         | MemberStatus.Down ->
-            step.Schedule(RemoveDown(record.Identity, record.Incarnation), step.Rules.Config.RemoveDownAfter)
+            step.Schedule(RemoveDown(record.Identity, record.Incarnation), step.Rules.Config.DownLifetime)
             AskingDown.start step &record
         | MemberStatus.Suspect -> Suspicions.schedule step &record row.Suspicion
         | _ -> ()

@@ -45,7 +45,14 @@ module internal UpdateQueue =
             uint32 likely < uint32 step.State.Updates.Count && isAbout step &record.Identity likely
 
         let slot = if isLikely then likely else slotFor step &record.Identity
-        let hash = step.Comparer.HashOf &record.Identity
+
+        // The index has the slot under the hash of its first update. A faulty identity may give another hash now, with which the slot is never found.
+        let hash =
+            if slot < step.State.Updates.Count then
+                step.State.Updates.Entries[slot].Hash
+            else
+                step.Comparer.HashOf &record.Identity
+
         let size = step.Rules.Sizes.MemberSize &record
         let entry = BacklogEntry(record, hash, size, step.Transmissions, slot)
         step.SetUpdates(Backlog.put step.Owner entry step.State.Updates)

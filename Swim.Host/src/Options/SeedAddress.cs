@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -9,7 +10,7 @@ namespace Swim.Host;
 /// The address of a seed, through which a node joins: an IP address or DNS name with a port, or the name of
 /// DNS SRV records, which supply the ports.
 /// </summary>
-public sealed record SeedAddress
+public sealed record SeedAddress : IParsable<SeedAddress>
 {
     // The longest name in the DNS.
     private const int LongestName = 253;
@@ -99,6 +100,20 @@ public sealed record SeedAddress
                 $"The host '{host}' of the seed '{text}' must be an IP address or a host name."
             );
     }
+
+    /// <summary>Parses a seed as <see cref="Parse"/> does, and returns false if the text is not valid.</summary>
+    public static bool TryParse(
+        [NotNullWhen(true)] string? text,
+        [NotNullWhen(true)] out SeedAddress? seed
+    ) => Parsing.Try(text, Parse, out seed);
+
+    static SeedAddress IParsable<SeedAddress>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<SeedAddress>.TryParse(
+        [NotNullWhen(true)] string? s,
+        IFormatProvider? provider,
+        [MaybeNullWhen(false)] out SeedAddress result
+    ) => TryParse(s, out result);
 
     /// <summary>Returns the seed address in the format that <see cref="Parse"/> accepts.</summary>
     public override string ToString() => Port == 0 ? Host : $"{Host}:{Port}";

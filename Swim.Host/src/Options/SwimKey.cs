@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -9,7 +10,7 @@ namespace Swim.Host;
 /// An encryption key: 32 random bytes that all members of a cluster share, and with which they encrypt their
 /// packets.
 /// </summary>
-public sealed class SwimKey : IEquatable<SwimKey>
+public sealed class SwimKey : IEquatable<SwimKey>, IParsable<SwimKey>
 {
     /// <summary>The length of an encryption key in bytes: 32.</summary>
     public const int Size = 32;
@@ -54,6 +55,18 @@ public sealed class SwimKey : IEquatable<SwimKey>
                 $"A key must be {Size} bytes in Base64, which are 44 characters. 'swim keygen' makes one."
             );
     }
+
+    /// <summary>Parses a key as <see cref="Parse"/> does, and returns false if the text is not valid.</summary>
+    public static bool TryParse([NotNullWhen(true)] string? text, [NotNullWhen(true)] out SwimKey? key) =>
+        Parsing.Try(text, Parse, out key);
+
+    static SwimKey IParsable<SwimKey>.Parse(string s, IFormatProvider? provider) => Parse(s);
+
+    static bool IParsable<SwimKey>.TryParse(
+        [NotNullWhen(true)] string? s,
+        IFormatProvider? provider,
+        [MaybeNullWhen(false)] out SwimKey result
+    ) => TryParse(s, out result);
 
     /// <summary>
     /// Returns the secret key in Base64. Keep it confidential, because it is enough to join the cluster and

@@ -2,7 +2,7 @@ namespace Swim.Foca;
 
 /// <summary>
 /// Creates the wire protocols with which a <see cref="SwimInstance{TIdentity}"/> or a <c>SwimNode</c> joins a
-/// cluster of Rust services that use foca 1.0.
+/// cluster of Rust services that use foca 1.0 or 2.0.
 /// </summary>
 public static class FocaProtocol
 {

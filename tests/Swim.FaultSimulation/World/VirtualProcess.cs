@@ -76,7 +76,7 @@ internal sealed class VirtualProcess : Feature, IMemberEffects, IStoppingHost
 
             if (cluster.ChecksSteps)
             {
-                instance.Observe(new StepChecks());
+                instance.Observe(new StepChecks<NodeIdentity>(Assert.Fail));
             }
 
             if (cluster.Room is { } room)

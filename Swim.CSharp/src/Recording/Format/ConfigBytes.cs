@@ -10,7 +10,7 @@ internal static class ConfigBytes
         Write(writer, config.IndirectProbes);
         Write(writer, config.MaxTransmissions);
         Write(writer, config.SuspectToDownAfter);
-        Write(writer, config.RemoveDownAfter);
+        Write(writer, config.DownLifetime);
         Write(writer, config.MaxMembers);
         Write(writer, config.MaxPacketSize);
         writer.Flag(config.NotifyDownMembers);

@@ -138,17 +138,8 @@ internal sealed class SeedChoice(TimeSpan recoveryTime)
             : null;
 
     /// <summary>Parses the address of a row; null if it is invalid. A host name counts as invalid, so that the table cannot cause DNS lookups.</summary>
-    private static SeedAddress? Parse(string address)
-    {
-        try
-        {
-            return SeedAddress.Parse(address) is { Literal: not null } seed ? seed : null;
-        }
-        catch (FormatException)
-        {
-            return null;
-        }
-    }
+    private static SeedAddress? Parse(string address) =>
+        SeedAddress.TryParse(address, out var seed) && seed.Literal is not null ? seed : null;
 
     /// <summary>
     /// Whether an outage may be the reason why a new member finds no other instance, or why a former seed is missing. The expired row of this member's own

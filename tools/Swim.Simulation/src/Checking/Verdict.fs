@@ -38,7 +38,7 @@ module Verdict =
         && config.NotifyDownMembers
 
     /// Whether they do until that time. A member does not announce to one that it forgot.
-    let healsUntil (config: SwimConfig) (at: TimeSpan) : bool = heals config && config.RemoveDownAfter > at
+    let healsUntil (config: SwimConfig) (at: TimeSpan) : bool = heals config && config.DownLifetime > at
 
     let private failure property node at detail : Failure =
         { Property = property; At = at; Node = node; Detail = detail }
@@ -149,7 +149,7 @@ module Verdict =
 
     // Members learn anew of a member that left and was forgotten when it answers an Announce.
     let private aboutMemory (config: SwimConfig) (nodes: Node<'Id>[]) (at: TimeSpan) =
-        let isPromised = config.RemoveDownAfter > at
+        let isPromised = config.DownLifetime > at
 
         [
             for node in nodes do
