@@ -60,10 +60,14 @@ internal sealed class Store(IOwnership ownership, ISwimMessenger messenger)
         while (true)
         {
             var map = ownership.Current;
-            var answers = await Task.WhenAll(
-                map.OwnersOf(key, Copies)
-                    .Select(owner => CallAsync(owner, Read, key, RingJson.Default.String, token))
-            );
+            var owners = map.OwnersOf(key, Copies);
+
+            // If all owners are new, the copy is still on a former owner. That member drops it only after the owners have it, so they are asked again.
+            var answers = await ReadAsync(owners, key, token);
+            answers = IsMissing(answers)
+                ? await ReadAsync(messenger.GetReceivers(Read), key, token)
+                : answers;
+            answers = IsMissing(answers) ? await ReadAsync(owners, key, token) : answers;
 
             // A new owner may have no copy yet, so the newest answer counts.
             if (Agree(map, answers))
@@ -72,8 +76,16 @@ internal sealed class Store(IOwnership ownership, ISwimMessenger messenger)
             }
 
             await Task.Delay(RetryPeriod, token);
+
+            bool IsMissing(Answer?[] all) => Agree(map, all) && all.All(answer => answer!.Entry is null);
         }
     }
+
+    private Task<Answer?[]> ReadAsync(
+        IEnumerable<NodeIdentity> members,
+        string key,
+        CancellationToken token
+    ) => Task.WhenAll(members.Select(member => CallAsync(member, Read, key, RingJson.Default.String, token)));
 
     private async Task<Answer?> CallAsync<T>(
         NodeIdentity owner,

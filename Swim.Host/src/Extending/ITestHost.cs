@@ -34,6 +34,12 @@ internal interface ITestHost
 
     void ReleaseClock(object work);
 
+    /// <summary>
+    /// Adds work that brings a feature up to date with the member's snapshot. The test cluster runs it before it lets the test continue, because the
+    /// thread pool may not have got to that work yet.
+    /// </summary>
+    void AddCatchUp(Action catchUp);
+
     /// <summary>Makes the test's clock take short steps for two seconds, so that the timers of different members fire in the right order.</summary>
     void SlowClock();
 }

@@ -4,6 +4,7 @@ namespace Swim.Host;
 internal sealed class OwnMetadata(HostedMember member)
 {
     private readonly Guid _instanceId = Guid.NewGuid();
+    private readonly HashSet<string> _queries = [.. member.Options.QueryHandlers.Keys];
 
     // A copy, as the user may change the dictionary of the options, and then hand it in as the new tags.
     private Dictionary<string, string> _tags = member.Options.Tags.ToDictionary();
@@ -148,14 +149,26 @@ internal sealed class OwnMetadata(HostedMember member)
             refusal = exception.Message;
         }
 
-        if (
-            _origin is not null
-            && (offer ?? MemberOffer.None) with { Origin = _origin } is var whole
-            && whole.ToTag().Length <= MemberOffer.MaxLength
-            && Fits(tags, keys, whole)
-        )
+        // The origin and the names of queries are optional, so each is added only if it fits.
+        var published = offer;
+
+        if (_origin is not null)
         {
-            said = Encode(tags, keys, whole, field);
+            TryAdd((published ?? MemberOffer.None) with { Origin = _origin });
+        }
+
+        if (_queries.Count > 0)
+        {
+            TryAdd((published ?? MemberOffer.None) with { Queries = _queries });
+        }
+
+        void TryAdd(MemberOffer larger)
+        {
+            if (larger.ToTag().Length <= MemberOffer.MaxLength && Fits(tags, keys, larger))
+            {
+                published = larger;
+                said = Encode(tags, keys, larger, field);
+            }
         }
 
         var wasRefused = _offerRefusal is not null;
@@ -206,7 +219,10 @@ internal sealed class OwnMetadata(HostedMember member)
             keys,
             PublicKey.Span,
             field,
-            Traits
+            Traits with
+            {
+                HasNoQueryHandler = _queries.Count == 0,
+            }
         );
     }
 }

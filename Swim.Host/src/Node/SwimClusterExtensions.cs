@@ -48,7 +48,7 @@ public static class SwimClusterExtensions
     }
 
     /// <summary>Sends a query, waits until it has ended, and returns the answers together with the members that have not answered.</summary>
-    /// <remarks>The members that count as asked are those that are active and match the filter when the query begins, including the local member.</remarks>
+    /// <remarks>The members that count as asked are those that are active, match the filter and have the handler when the query begins, including the local member.</remarks>
     /// <inheritdoc cref="SwimNode.QueryAsync"/>
     public static async Task<QueryResult> CollectAnswersAsync(
         this ISwimCluster cluster,
@@ -77,7 +77,7 @@ public static class SwimClusterExtensions
         }
 
         var answers = await query.ToListAsync(cancellationToken).ConfigureAwait(false);
-        var asked = (filter ?? MemberFilter.All).AskedIn(snapshot);
+        var asked = (filter ?? MemberFilter.All).AskedIn(snapshot, name);
         return new(answers, [.. asked.Except(answers.Select(answer => answer.Member))]);
     }
 

@@ -38,6 +38,6 @@ public sealed record QueryAnswer(NodeIdentity Member, ReadOnlyMemory<byte> Paylo
 /// <summary>The outcome of a query that has ended.</summary>
 /// <param name="Answers">The answers, in the order of their arrival.</param>
 /// <param name="Unanswered">
-/// The members that were asked, and whose answer has not arrived. Such a member may be down or slow, lack the handler, or have thrown an exception.
+/// The members that were asked, and whose answer has not arrived. Such a member may be down or slow, or have thrown an exception.
 /// </param>
 public sealed record QueryResult(IReadOnlyList<QueryAnswer> Answers, IReadOnlyList<NodeIdentity> Unanswered);

@@ -39,6 +39,9 @@ internal sealed record MemberOffer(
     /// <summary>R22.18: a text without blanks and equals signs that names the member's application and the classes of its work; null if there is none.</summary>
     public string? Origin { get; init; }
 
+    /// <summary>R17.3: the names of the member's query handlers; empty if it has none, or does not list them.</summary>
+    public IReadOnlySet<string> Queries { get; init; } = FrozenSet<string>.Empty;
+
     public bool SpeaksChannels => Capabilities.Contains(Channels);
 
     /// <summary>The same offer without its aliases, for when the tags need their room; null if it has none. It is not part of the tag.</summary>
@@ -86,6 +89,7 @@ internal sealed record MemberOffer(
             .. Capabilities.Select(name => $"can={Escape(name)}"),
             .. Publications.Select(name => $"pub={Escape(name)}"),
             .. Subscriptions.Select(one => $"sub={Escape(one.Key)}={one.Value}"),
+            .. Queries.Select(name => $"query={Escape(name)}"),
             .. IsStrict ? [StrictWord] : Array.Empty<string>(),
             .. Origin is null ? Array.Empty<string>() : [$"{OriginWord}={Origin}"],
         ];
@@ -103,6 +107,7 @@ internal sealed record MemberOffer(
         var capabilities = new HashSet<string>(StringComparer.Ordinal);
         var publications = new HashSet<string>(StringComparer.Ordinal);
         var subscriptions = new Dictionary<string, uint>(StringComparer.Ordinal);
+        var queries = new HashSet<string>(StringComparer.Ordinal);
         string? origin = null;
 
         foreach (var word in words)
@@ -114,6 +119,9 @@ internal sealed record MemberOffer(
                     break;
                 case [OriginWord, var text]:
                     origin = text;
+                    break;
+                case ["query", var name]:
+                    queries.Add(Uri.UnescapeDataString(name));
                     break;
                 case ["pub", var name]:
                     publications.Add(Uri.UnescapeDataString(name));
@@ -138,6 +146,7 @@ internal sealed record MemberOffer(
             {
                 IsStrict = words.Contains(StrictWord),
                 Origin = origin,
+                Queries = queries.Count > 0 ? queries : FrozenSet<string>.Empty,
             };
     }
 

@@ -18,12 +18,14 @@ internal enum AdmissionMark
 /// <param name="HasNamesake">Whether the member sees a younger active member with its own name.</param>
 /// <param name="HasOwnership">Whether the member has an ownership, and so handles the keys that it owns.</param>
 /// <param name="Mark">Whether the member waits for admission.</param>
+/// <param name="HasNoQueryHandler">Whether the member answers only the queries of Swim itself (R17.3).</param>
 internal sealed record MemberTraits(
     bool LosesKeys = false,
     ulong RankedAs = 0,
     bool HasNamesake = false,
     bool HasOwnership = false,
-    AdmissionMark Mark = AdmissionMark.None
+    AdmissionMark Mark = AdmissionMark.None,
+    bool HasNoQueryHandler = false
 )
 {
     public const int MaxSize = 1 + sizeof(ulong);
@@ -31,6 +33,7 @@ internal sealed record MemberTraits(
     private const int LosesKeysBit = 1;
     private const int HasNamesakeBit = 4;
     private const int HasOwnershipBit = 8;
+    private const int HasNoQueryHandlerBit = 64;
 
     public void Write(ContentWriter writer)
     {
@@ -40,6 +43,7 @@ internal sealed record MemberTraits(
             | (HasNamesake ? HasNamesakeBit : 0)
             | (HasOwnership ? HasOwnershipBit : 0)
             | (int)Mark
+            | (HasNoQueryHandler ? HasNoQueryHandlerBit : 0)
         );
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[1..], RankedAs);
         writer.Write(RankedAs == 0 ? bytes[..1] : bytes);
@@ -60,7 +64,8 @@ internal sealed record MemberTraits(
             HasOwnership: (bits & HasOwnershipBit) != 0,
             Mark: (bits & (int)AdmissionMark.Waits) != 0
                 ? AdmissionMark.Waits
-                : (AdmissionMark)(bits & (int)AdmissionMark.Willing)
+                : (AdmissionMark)(bits & (int)AdmissionMark.Willing),
+            HasNoQueryHandler: (bits & HasNoQueryHandlerBit) != 0
         );
     }
 }

@@ -97,7 +97,7 @@ public sealed class HandoverTests : NodeTests
         host.Builder.Services.AddHostedService(_ => new Service(() => Task.CompletedTask, FinishAsync));
         host.AddMember(other);
         await host.StartedAsync();
-        await host.Cluster.WaitUntilActiveAsync(Deadline.Token);
+        await host.Cluster.WaitWhileJoiningAsync(Deadline.Token);
 
         await host.DisposeAsync();
 

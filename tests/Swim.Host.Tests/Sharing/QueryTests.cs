@@ -54,13 +54,20 @@ public sealed class QueryTests : NodeTests
     public async Task The_caller_learns_which_of_the_asked_members_have_not_answered()
     {
         var answering = new Dictionary<string, QueryHandler> { ["load"] = (_, _) => new(new byte[] { 7 }) };
+        var failing = new Dictionary<string, QueryHandler> { ["load"] = (_, _) => throw new IOException() };
         var asker = Cluster.Start(
             Metadata.Named("asker", ("role", "worker")) with
             {
                 QueryHandlers = answering,
             }
         );
-        var silent = Cluster.Start(Metadata.Named("silent", ("role", "worker")), asker);
+        var silent = Cluster.Start(
+            Metadata.Named("silent", ("role", "worker")) with
+            {
+                QueryHandlers = failing,
+            },
+            asker
+        );
         var other = Cluster.Start(Metadata.Named("other", ("role", "observer")), asker);
         await Acquaintance.WaitAsync([asker, silent, other], metadata => metadata.Tags.Count == 1);
 
@@ -77,6 +84,33 @@ public sealed class QueryTests : NodeTests
         Assert.Equal(asker.Identity, Assert.Single(load.Answers).Member);
         Assert.Equal([silent.Identity], load.Unanswered);
         Assert.Equal((3, 0), (ping.Answers.Count, ping.Unanswered.Count));
+    }
+
+    [Fact]
+    public async Task R17_3_a_query_does_not_wait_for_members_without_its_handler()
+    {
+        SwimNodeOptions Answering(string query) =>
+            Metadata.Named(query) with
+            {
+                QueryHandlers = new Dictionary<string, QueryHandler>
+                {
+                    [query] = (_, _) => new(new byte[] { 7 }),
+                },
+            };
+
+        var observer = Cluster.Start(Metadata.Named("observer"));
+        var worker = Cluster.Start(Answering("free disk=1"), observer);
+        var other = Cluster.Start(Answering("load"), observer);
+        await Acquaintance.WaitAsync([observer, worker, other], metadata => metadata.Name is not null);
+
+        var result = await observer.CollectAnswersAsync(
+            "free disk=1",
+            timeout: Long,
+            cancellationToken: Deadline.Token
+        );
+
+        Assert.Equal(worker.Identity, Assert.Single(result.Answers).Member);
+        Assert.Empty(result.Unanswered);
     }
 
     [Fact]

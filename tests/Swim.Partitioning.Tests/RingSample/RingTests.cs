@@ -91,6 +91,26 @@ public sealed class RingTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_read_finds_a_copy_that_has_not_reached_its_owners()
+    {
+        await StartAsync("a", "b", "c", "d");
+        await _cluster.WaitUntilFormedAsync(Deadline.Token);
+        var owners = _hosts[0].Ownership().OwnersOf("key", Store.Copies);
+        var former = _hosts.Single(host => !owners.Contains(host.Cluster.Identity));
+        await former.Services.GetRequiredService<Repair>().StopAsync(Deadline.Token);
+
+        CopiesOn(former).Write([new("key", "value", 1)]);
+
+        Assert.Equal("value", await StoreOn(_hosts[0]).GetAsync("key", Deadline.Token));
+        Assert.Null(await StoreOn(_hosts[0]).GetAsync("other key", Deadline.Token));
+
+        // Without its repair, the member could never hand its copy over.
+        await _cluster.CrashAsync(former.Services, Deadline.Token);
+        await former.AbandonAsync();
+        _hosts.Remove(former);
+    }
+
+    [Fact]
     public async Task A_map_without_owners_confirms_no_copy()
     {
         await StartAsync("a");

@@ -28,12 +28,24 @@ public sealed class MemberFilter
             && Tags.All(tag => metadata.Tags.TryGetValue(tag.Key, out var value) && value == tag.Value);
     }
 
-    /// <summary>The members whose answers a query awaits, with the local member. A member whose metadata has not arrived yet may match.</summary>
-    internal IEnumerable<NodeIdentity> AskedIn(SwimSnapshot<NodeIdentity> snapshot)
+    /// <summary>
+    /// R17.3: the members whose answers a query awaits, with the local member. A member is left out only if its metadata shows that it does not match, or
+    /// has no handler for the query.
+    /// </summary>
+    internal IEnumerable<NodeIdentity> AskedIn(SwimSnapshot<NodeIdentity> snapshot, string query)
     {
         var all = snapshot.Members.Select(other => other.Identity).Append(snapshot.Identity);
-        return MatchesAll ? all : all.Where(member => MayMatch(snapshot.GetMetadata(member)));
+        var needsHandler = query != SwimNodeOptions.PingQuery && !StateWatch.IsReserved(query);
+        return MatchesAll && !needsHandler
+            ? all
+            : all.Where(member => MayAnswer(snapshot.GetMetadata(member)));
 
-        bool MayMatch(MemberMetadata metadata) => metadata == MemberMetadata.None || Matches(metadata);
+        bool MayAnswer(MemberMetadata metadata) =>
+            metadata == MemberMetadata.None || (Matches(metadata) && (!needsHandler || MayHandle(metadata)));
+
+        bool MayHandle(MemberMetadata metadata) =>
+            metadata.Offer.Queries is { Count: > 0 } queries
+                ? queries.Contains(query)
+                : metadata.Traits is not { HasNoQueryHandler: true };
     }
 }

@@ -16,7 +16,7 @@ internal sealed class QueryAsking(HostedMember member) : Feature
         // It is delivered here before this call returns.
         member.Writes.Publish(QueryFormat.EventName, content);
         var query = QueryFormat.Decode(content)!;
-        var awaited = query.Filter.AskedIn(member.Snapshot).ToHashSet();
+        var awaited = query.Filter.AskedIn(member.Snapshot, query.Name).ToHashSet();
         var endsAt = member.Clock.After(awaited.Count == 0 ? TimeSpan.Zero : query.Timeout);
         _pending[_lastDelivered] = new Pending(member.Clock.Now, endsAt, awaited, [], answered);
         _ends.Add((endsAt, _lastDelivered));

@@ -31,7 +31,7 @@ public sealed class SwimTestCluster
 
     /// <summary>
     /// Waits until the members of all hosts that run now know each other, with their names, tags and subscriptions, and no longer know those that have
-    /// stopped, have crashed, or are on another side of a split. If the cluster has a fake clock, this advances that clock for as long as it takes.
+    /// stopped, have crashed, or are on another side of a split. Their ownership maps then list the same members. If the cluster has a fake clock, this advances that clock for as long as it takes.
     /// </summary>
     /// <remarks>A <c>WebApplicationFactory</c> starts its host only when it is first used, so create its client before.</remarks>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -46,6 +46,7 @@ public sealed class SwimTestCluster
             );
             await WaitUntilAsync(HaveJoined, cancellationToken).ConfigureAwait(false);
             await joins.WaitAsync(cancellationToken).ConfigureAwait(false);
+            Members.CatchUp();
         }
         catch (OperationCanceledException error) when (Members.Running.Exists(one => one.HasStoppedClock))
         {

@@ -37,6 +37,9 @@ internal sealed class TestClusterMembers
     public List<TestMember> RunningOf(string name, string clusterName) =>
         Running.FindAll(member => member.Name == name && member.Node!.Options.ClusterName == clusterName);
 
+    /// <inheritdoc cref="ITestHost.AddCatchUp"/>
+    public void CatchUp() => Running.ForEach(member => member.CatchUp());
+
     /// <summary>The key of the members that were added under this name.</summary>
     public SwimKey KeyOf(string name)
     {

@@ -21,6 +21,7 @@ internal sealed class TestMember(
         "This test host has its own TimeProvider, and Swim uses that clock too. While it stands still, members may not meet, and no job begins. Create the test cluster as new SwimTestCluster { AdvanceClock = clock.Advance }, and let time pass with its AdvanceAsync.";
 
     private readonly Lock _lock = new();
+    private Action? _catchUp;
     private long _startedAt;
     private bool _needsTime;
     private bool _hasAdvisedOfWait;
@@ -117,6 +118,16 @@ internal sealed class TestMember(
     public void HoldClock(object work) => time?.Pending.Begin(work);
 
     public void ReleaseClock(object work) => time?.Pending.End(work);
+
+    public void AddCatchUp(Action catchUp)
+    {
+        lock (_lock)
+        {
+            _catchUp += catchUp;
+        }
+    }
+
+    public void CatchUp() => Volatile.Read(ref _catchUp)?.Invoke();
 
     public void SlowClock() => time?.Slow();
 

@@ -210,5 +210,7 @@ internal sealed class TestTime(TestClusterMembers members, Action<TimeSpan> adva
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             }
         }
+
+        members.CatchUp();
     }
 }

@@ -113,9 +113,18 @@ internal sealed partial class NodeMessenger
         }
 
         var ended = new TransmissionTask(this, transmission, cancellationToken).Task;
-        TestHost?.NoteWait(ended, $"the direct message {transmission.Name}", isBrief: false);
+        TestHost?.NoteWait(
+            ended,
+            $"the direct message {transmission.Name}",
+            NeedsOnlyTime(TestHost, transmission)
+        );
         return new(ended);
     }
+
+    /// <summary>Whether no handler can get the message in a test, so that only a timeout or a verdict on its receiver ends the wait.</summary>
+    private static bool NeedsOnlyTime(ITestHost host, Transmission transmission) =>
+        transmission.Receiver is { EndPoint: var receiver }
+        && (host.IsSeparatedFrom(receiver) || host.Traffic.HasEnded(receiver));
 
     /// <summary>
     /// Sends to the member that a resolver chooses. The resolver may name a member that has just gone, because it learns of that a moment later. So

@@ -5,6 +5,8 @@ internal sealed class Backpressure(Messenger messenger, MessengerState state)
 {
     private readonly Dictionary<string, long> _waitingBytesByName = new(StringComparer.Ordinal);
 
+    public bool HasWaiters => _waitingBytesByName.Count > 0;
+
     /// <summary>
     /// Puts a message into the outbox of a channel, or else into the lane where the messages of its name wait for room. A publish that must not wait
     /// skips the channel.

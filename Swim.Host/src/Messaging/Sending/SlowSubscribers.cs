@@ -54,6 +54,11 @@ internal sealed class SlowSubscribers(Messenger messenger, MessengerState state)
     /// </summary>
     public void Tick()
     {
+        if (!messenger.Backpressure.HasWaiters)
+        {
+            return;
+        }
+
         var lanes = messenger.Channels.Watched.Append(state.Self?.Channel).SelectMany(LanesOf).ToList();
 
         foreach (var lane in lanes.Where(one => one.Waiters.Count > 0 && IsAwaited(one)))

@@ -129,6 +129,24 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
     {
         _following = FollowAsync(_disposed.Token);
         _member.Watch("ownership", _following);
+        _member.TestHost?.AddCatchUp(CatchUp);
+    }
+
+    /// <summary>A draining member wants no new work, so it owns keys only while no other member would.</summary>
+    private static ChosenMember[] WithoutDraining(
+        ChosenMember[] members,
+        SwimSnapshot<NodeIdentity> snapshot
+    ) =>
+        Array.FindAll(members, member => !snapshot.GetMetadata(member.Identity).IsDraining) is [_, ..] staying
+            ? staying
+            : members;
+
+    private void CatchUp()
+    {
+        if (_map.Value.Epoch > 0 || KnowsOwners())
+        {
+            Update();
+        }
     }
 
     /// <summary>A member learns of the others before their tags, and in between it would choose only itself and own every key.</summary>
@@ -149,6 +167,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         try
         {
             await _cluster.WaitForStartAsync(stop).ConfigureAwait(false);
+            using var telemetry = new OwnershipTelemetry(_member, _choice.Filter);
 
             // Alone, it would own every key beside the members that it has not reached yet.
             await _cluster.WaitForAdmissionAsync(stop).ConfigureAwait(false);
@@ -156,7 +175,9 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
 
             await foreach (var _ in _cluster.WatchAsync(stop).ConfigureAwait(false))
             {
-                var owners = Update().Members;
+                var map = Update();
+                var owners = map.Members;
+                telemetry.Report(map);
                 page ??= OwnershipPage.Show(_cluster, this);
                 var hasNoOwner =
                     owners.Count == 0 && _cluster.Snapshot.ConnectionState != ConnectionState.Defunct;
@@ -201,6 +222,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         // Without syncs, as with foca's packets, a member never learns whether an older member has an ownership.
         var hasMetadata = _member.Options is { Config.Syncs: true };
         var members = (_choice with { NeedsOwnership = _needsOwnership && hasMetadata }).From(snapshot);
+        members = WithoutDraining(members, snapshot);
 
         if (_placeBy == PlacementKey.Name)
         {
