@@ -165,10 +165,12 @@ internal sealed class CacheWorkload : Workload
         Fleet.All.Count(one => process.Member.Snapshot.StandingOf(one.Identity) == Standing.Silent);
 
     /// <summary>
-    /// Whether all instances recognize a fault as a crash. They do not if the machine restarts before the crash is detected, or if they are strict.
+    /// Whether all instances recognize a fault as a crash. They do not if the machine restarts before the crash is detected, or if they do not believe
+    /// closed ports.
     /// </summary>
     private bool IsSeen(InjectedFault fault) =>
-        fault is { Harm: Harm.Crash, Seconds: > 10 } && !Run.Scenario.IsStrict;
+        fault is { Harm: Harm.Crash, Seconds: > 10 }
+        && Run.Scenario is { IsStrict: false, DetectsCrashesFast: true };
 
     /// <summary>
     /// Whether an instance may change a value now. With a witness the changes come in bursts, because an instance trusts its memory only while the
