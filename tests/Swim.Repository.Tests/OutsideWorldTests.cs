@@ -48,6 +48,7 @@ public sealed class OutsideWorldTests
             "Swim.Caching/Backplane",
             "Swim.Host/Telemetry",
             "Swim.Partitioning/Jobs",
+            "Swim.Partitioning/Ownership",
             "Swim.Partitioning/Workers",
             "Swim.Web/Presence",
             "Swim.Web/RateLimiting",

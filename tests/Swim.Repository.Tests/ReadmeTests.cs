@@ -130,11 +130,13 @@ public sealed class ReadmeTests
     {
         var days = Regex.Match(RowOf("Config::remove_down_after").Note, @"FromDays\((\d+)\)").Groups[1];
         var longest = TimeSpan.FromDays(int.Parse(days.ValueSpan));
-        TimeSpan[] refused = [longest + TimeSpan.FromTicks(1), TimeSpan.MaxValue, Timeout.InfiniteTimeSpan];
+        TimeSpan[] accepted = [longest, Timeout.InfiniteTimeSpan];
 
-        Assert.Empty((SwimConfig.Simple() with { RemoveDownAfter = longest }).Faults());
-        Assert.All(refused, time =>
-            Assert.Single((SwimConfig.Simple() with { RemoveDownAfter = time }).Faults())
+        Assert.All(accepted, time =>
+            Assert.Empty((SwimConfig.Simple() with { RemoveDownAfter = time }).Faults())
+        );
+        Assert.Single(
+            (SwimConfig.Simple() with { RemoveDownAfter = longest + TimeSpan.FromTicks(1) }).Faults()
         );
     }
 

@@ -22,6 +22,7 @@ public sealed class RoomTests
         ["Codec"] = ["Identity"],
         ["Broadcasts"] = [],
         ["Instance"] = ["Broadcasts", "Codec", "Identity.StateMark"],
+        ["Checking"] = ["Instance"],
         ["Recording"] = ["Codec"],
     };
 
@@ -236,7 +237,7 @@ public sealed class RoomTests
     private static readonly Dictionary<string, string[]> MayUseOfCore = new()
     {
         ["Swim.AspNetCore"] = ["Explaining", "Model"],
-        ["Swim.CSharp"] = ["Collections", "Driving", "Explaining", "Model", "Rules"],
+        ["Swim.CSharp"] = ["Checks", "Collections", "Driving", "Explaining", "Model", "Rules"],
         ["Swim.Caching"] = ["Model"],
         ["Swim.Cli"] = ["Checks", "Collections", "Driving", "Explaining", "Model"],
         ["Swim.Foca"] = ["Model"],

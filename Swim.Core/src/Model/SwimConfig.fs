@@ -258,7 +258,8 @@ type SwimConfig =
 
     /// R3.2: the delay of `RemoveDown`, which is `TimeSpan.MaxValue` if that timer is never due.
     member internal config.DownLifetime: TimeSpan =
-        if config.RemoveDownAfter = Threading.Timeout.InfiniteTimeSpan then
+        // The value of Timeout.InfiniteTimeSpan.
+        if config.RemoveDownAfter = TimeSpan.FromMilliseconds -1.0 then
             TimeSpan.MaxValue
         else
             config.RemoveDownAfter

@@ -35,7 +35,9 @@ public sealed class MemberFilter
     internal IEnumerable<NodeIdentity> AskedIn(SwimSnapshot<NodeIdentity> snapshot, string query)
     {
         var all = snapshot.Members.Select(other => other.Identity).Append(snapshot.Identity);
-        var needsHandler = query != SwimNodeOptions.PingQuery && !StateWatch.IsReserved(query);
+        var needsHandler =
+            query != SwimNodeOptions.PingQuery
+            && !query.StartsWith(SharedItem.ReservedPrefix, StringComparison.Ordinal);
         return MatchesAll && !needsHandler
             ? all
             : all.Where(member => MayAnswer(snapshot.GetMetadata(member)));
