@@ -22,8 +22,6 @@ items:
         href: docs/messages.md
       - name: Run and operate a worker
         href: docs/operating.md
-      - name: Swim from F#
-        href: docs/fsharp.md
       - name: Sharding and replicas
         href: docs/ownership.md
       - name: A replicated store
@@ -41,6 +39,8 @@ items:
         href: docs/getting-started.md
       - name: Scaling out ASP.NET Core
         href: docs/scale-out.md
+      - name: Production
+        href: docs/production.md
       - name: Migrating from Redis
         href: docs/moving-from-redis.md
       - name: The shop sample
@@ -86,12 +86,14 @@ items:
   - name: Operating
     expanded: true
     items:
-      - name: Production and graceful shutdown
-        href: docs/production.md
+      - name: Health checks and graceful shutdown
+        href: docs/health.md
       - name: Production checks and the doctor
         href: docs/production-checks.md
-      - name: Networking and hosting
+      - name: Networking
         href: docs/addresses.md
+      - name: Hosting platforms
+        href: deploy/platforms.md
       - name: Admission and lost instances
         href: docs/admission.md
       - name: Kubernetes and systemd
@@ -142,8 +144,6 @@ items:
     items:
       - name: Settings
         href: docs/settings.md
-      - name: Options of SwimNode
-        href: docs/node-options.md
       - name: Log entries
         href: docs/logs.md
       - name: Metrics and traces

@@ -21,10 +21,10 @@ public sealed class SampleTests
     [InlineData("OwnIdentity")]
     [InlineData("CustomBroadcast")]
     [InlineData("PureStep")]
-    [InlineData("FSharpHost", "fsharp.md")]
-    public async Task A_sample_prints_what_the_guide_shows(string name, string page = "embedding.md")
+    [InlineData("FSharpHost")]
+    public async Task A_sample_prints_what_the_guide_shows(string name)
     {
-        var guide = RepositoryFiles.Read("docs", page);
+        var guide = RepositoryFiles.Read("docs", "embedding.md");
         var output = guide.Split($"$ dotnet run --project samples/{name}\n")[1].Split("\n```")[0];
         await using var sample = new SampleProcess(name);
 
@@ -42,15 +42,12 @@ public sealed class SampleTests
     [InlineData("cs", "CustomBroadcast/Program.cs", 4)]
     [InlineData("cs", "CustomTransport/PropertyTest.cs", 5)]
     [InlineData("fsharp", "PureStep/Program.fs", 0)]
-    [InlineData("fsharp", "FSharpHost/Program.fs", 0, "fsharp.md")]
-    public void The_code_of_the_guide_is_part_of_its_sample(
-        string language,
-        string file,
-        int block,
-        string page = "embedding.md"
-    )
+    public void The_code_of_the_guide_is_part_of_its_sample(string language, string file, int block)
     {
-        var code = RepositoryFiles.Read("docs", page).Split($"```{language}\n")[block + 1].Split("```")[0];
+        var code = RepositoryFiles
+            .Read("docs", "embedding.md")
+            .Split($"```{language}\n")[block + 1]
+            .Split("```")[0];
 
         Assert.Contains(code, RepositoryFiles.Read("samples", file));
     }

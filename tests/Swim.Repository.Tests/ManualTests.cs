@@ -14,7 +14,8 @@ public sealed partial class ManualTests
     [Fact]
     public void The_page_on_the_options_of_a_node_has_a_place_for_each_option()
     {
-        var names = OptionInTable().Matches(RepositoryFiles.Read("docs/node-options.md"));
+        var names = OptionInTable()
+            .Matches(RepositoryFiles.Read("docs/settings.md").Split("## Options of SwimNode")[1]);
 
         Assert.Equal(
             typeof(Host.SwimNodeOptions).GetProperties().Select(option => option.Name).Order(),

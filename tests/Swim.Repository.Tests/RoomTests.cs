@@ -22,7 +22,7 @@ public sealed class RoomTests
         ["Codec"] = ["Identity"],
         ["Broadcasts"] = [],
         ["Instance"] = ["Broadcasts", "Codec", "Identity.StateMark"],
-        ["Checking"] = ["Instance"],
+        ["Checking"] = ["Broadcasts", "Codec", "Identity", "Instance"],
         ["Recording"] = ["Codec"],
     };
 

@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Deploys a published application to machines that have web.service, one machine at a time. It stops at the first machine that does not become ready.
+#
+#     deploy.sh FOLDER MACHINE...
+set -euo pipefail
+
+if (($# < 2)) || [ ! -d "$1" ]; then
+    echo 'usage: deploy.sh FOLDER MACHINE..., where FOLDER is the output of dotnet publish' >&2
+    exit 2
+fi
+
+for machine in "${@:2}"; do
+    echo "Deploying to $machine"
+
+    # The files are copied before the stop, so the instance is down only for its restart.
+    tar --create --directory "$1" . | ssh "root@$machine" '
+        set -e
+        rm -rf /opt/web.new
+        mkdir /opt/web.new
+        tar --extract --no-same-owner --directory /opt/web.new
+        systemctl stop web
+        rm -rf /opt/web
+        mv /opt/web.new /opt/web
+        systemctl start web'
+
+    if ! ssh "root@$machine" 'curl --fail --silent --output /dev/null --retry 90 --retry-delay 2 --retry-all-errors http://127.0.0.1:8080/ready'; then
+        echo "$machine is not ready after three minutes. Read its log with 'journalctl --unit web'. The later machines are unchanged." >&2
+        exit 1
+    fi
+done
