@@ -20,6 +20,18 @@ public sealed class IdentityContractTests
     ) => Assert.Contains(words, Assert.Throws<ArgumentException>("identity", () => Start(mistake)).Message);
 
     [Fact]
+    public void R1_1_the_constructor_names_a_codec_that_gives_too_small_a_size()
+    {
+        var codec = new FaultyCodec { Fault = CodecFault.MemberSizeIsTooSmall };
+
+        var refusal = Assert.Throws<ArgumentException>("identity", () =>
+            new SwimInstance<NamedIdentity>(new("self", 1), SwimConfig.Lan(), codec, 1)
+        );
+
+        Assert.Contains("exactly as many bytes as GetMemberSize returns", refusal.Message);
+    }
+
+    [Fact]
     public void R1_1_a_renewal_that_changes_nothing_does_not_prevent_a_start() =>
         Assert.Equal(5, Start(Mistake.RenewalChangesNothing).Identity.Generation);
 

@@ -47,9 +47,10 @@ public sealed class TraceCheckTests
     [InlineData(Mistake.HandlerTakesAnyOtherVersion, "broadcast 1 Fresh when gossip repeats it")]
     [InlineData(Mistake.HandlerForgetsOwnBroadcasts, "broadcast 1 Fresh when gossip repeats it")]
     [InlineData(Mistake.HandlerGivesNoKey, "gives it no key")]
-    [InlineData(Mistake.HandlerNeedsSender, "NullReferenceException")]
+    [InlineData(Mistake.HandlerNeedsSender, "A local broadcast has no sender")]
     [InlineData(Mistake.HandlersShareState, "must not share a handler's state")]
     [InlineData(Mistake.KeyIgnoresName, "Invalidates must be true only")]
+    [InlineData(Mistake.OlderKeyInvalidates, "must be true for the newer key")]
     [InlineData(Mistake.FilterRefusesAll, "ShouldAddBroadcastData returns false")]
     public void A_mistake_is_named_with_its_seed(Mistake mistake, string words)
     {
@@ -59,6 +60,7 @@ public sealed class TraceCheckTests
 
         Assert.StartsWith("Seed 7: ", fault);
         Assert.Contains(words, fault);
+        Assert.DoesNotContain('\n', fault);
     }
 
     [Theory]

@@ -36,22 +36,21 @@ internal sealed class HandlerContract<TIdentity>(
     private string? FaultOfVerdicts(bool isLocal)
     {
         var handler = NewHandler();
+        var origin = isLocal ? "from its own member" : "from another member";
 
         for (var number = 1; number <= Samples; number++)
         {
-            switch (handler.Receive(_broadcasts[number], isLocal, isLocal ? default : _sender, out _))
+            if (FaultOfNew(handler, number, isLocal) is { } fault)
             {
-                case BroadcastVerdict.Stale:
-                    return $"The handler calls the new broadcast {number} stale. Members must not share a handler's state, and each broadcast must be newer than those before it.";
-                case BroadcastVerdict.Invalid:
-                    return $"The handler calls the new broadcast {number} invalid, or calls it fresh and gives it no key.";
+                return $"The handler gets the new broadcast {number} {origin}, and {fault}";
             }
 
             for (var repeated = number; repeated >= 1; repeated--)
             {
                 if (Receive(handler, repeated, out _) is not BroadcastVerdict.Stale and var verdict)
                 {
-                    return $"The handler calls broadcast {repeated} {verdict} when gossip repeats it. Return Stale for what is known or outdated, which ends the gossip.";
+                    return $"The handler calls broadcast {repeated} {verdict} when gossip repeats it, although it has got that broadcast {origin}. "
+                        + "Return Stale for what is known or outdated, which ends the gossip.";
                 }
             }
         }
@@ -59,19 +58,53 @@ internal sealed class HandlerContract<TIdentity>(
         return null;
     }
 
+    private string? FaultOfNew(BroadcastAdapter<TIdentity> handler, int number, bool isLocal)
+    {
+        try
+        {
+            return handler.Receive(_broadcasts[number], isLocal, isLocal ? default : _sender, out _) switch
+            {
+                BroadcastVerdict.Fresh => null,
+                BroadcastVerdict.Stale =>
+                    "calls it stale. Return Fresh for it. Members must not share a handler's state, and each broadcast must be newer than those before it.",
+                _ => "calls it invalid, or calls it fresh and gives it no key.",
+            };
+        }
+        catch (NullReferenceException exception) when (isLocal)
+        {
+            return $"throws {exception.GetType().Name}. A local broadcast has no sender.";
+        }
+    }
+
     private IEnumerable<string> FaultsOfKeys() =>
         from first in _broadcasts.Keys
         from second in _broadcasts.Keys
-        where first != second && Replaces(second, first) && IsFreshAfter(first, second)
-        select $"The key of broadcast {second} invalidates the key of broadcast {first}, which the handler still calls fresh after it. "
-            + "Invalidates must be true only for a broadcast that is outdated, or else that broadcast is lost.";
+        where first != second
+        let fault = FaultOfKeys(first, second)
+        where fault is not null
+        select fault;
 
-    private bool Replaces(int second, int first)
+    /// <summary>Compares the keys of two broadcasts that one handler gets in this order.</summary>
+    private string? FaultOfKeys(int first, int second)
     {
         var handler = NewHandler();
         Receive(handler, first, out var firstKey);
         Receive(handler, second, out var secondKey);
-        return firstKey is not null && secondKey?.Invalidates(firstKey) == true;
+
+        if (firstKey is null || secondKey is null)
+        {
+            return null;
+        }
+
+        return (secondKey.Invalidates(firstKey), IsFreshAfter(first, second)) switch
+        {
+            (true, true) =>
+                $"The key of broadcast {second} invalidates the key of broadcast {first}, which the handler still calls fresh after it. "
+                    + "Invalidates must be true only for a broadcast that is outdated, or else that broadcast is lost.",
+            (false, false) when firstKey.Invalidates(secondKey) =>
+                $"The key of the outdated broadcast {first} invalidates the key of broadcast {second}. Invalidates must be true for the newer key.",
+            _ => null,
+        };
     }
 
     private bool IsFreshAfter(int number, int earlier)

@@ -75,6 +75,10 @@ public static class SwimTraceCheck
                     ? [fault]
                     : [];
             }
+            catch (ArgumentException refusal) when (refusal.ParamName == "identity")
+            {
+                return [refusal.Message];
+            }
 #pragma warning disable CA1031 // Any exception of the user's types is a finding.
             catch (Exception exception)
 #pragma warning restore CA1031

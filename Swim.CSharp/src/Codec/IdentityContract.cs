@@ -28,36 +28,46 @@ internal static class IdentityContract
             return $"GetAddressHashCode differs for '{one}' and '{other}', which have one address. Hash only the contents of the address.";
         }
 
-        var hasWinner = one.WinsAddressConflict(other) != other.WinsAddressConflict(one);
-
-        return (one.Equals(other), hasWinner) switch
-        {
-            (true, true) =>
-                $"Equals is true for '{one}' and '{other}', although one wins over the other. Compare the generation too.",
-            (false, false) =>
-                $"WinsAddressConflict must be true for exactly one of '{one}' and '{other}'. Compare their generations, and then their other fields.",
-            _ => null,
-        };
+        return one.Equals(other) || one.WinsAddressConflict(other) != other.WinsAddressConflict(one)
+            ? null
+            : $"WinsAddressConflict must be true for exactly one of '{one}' and '{other}'. Compare their generations, and then their other fields.";
     }
 
     /// <summary>Returns the identity as other members read it.</summary>
     /// <returns>False if the codec refuses the bytes that it has written.</returns>
     public static bool TryCopy<TIdentity>(TIdentity identity, ICodec<TIdentity> codec, out TIdentity copy)
     {
+        var isRead = codec.TryDecodeMember(Encode(identity, codec), out var read, out _);
+        copy = read.Identity;
+        return isRead && copy is not null;
+    }
+
+    private static byte[] Encode<TIdentity>(TIdentity identity, ICodec<TIdentity> codec)
+    {
         var record = MemberRecord.alive(identity, 0);
         var bytes = new byte[codec.GetMemberSize(record)];
         codec.EncodeMember(record, bytes);
-        var isRead = codec.TryDecodeMember(bytes, out var read, out _);
-        copy = read.Identity;
-        return isRead && copy is not null;
+        return bytes;
     }
 
     private static string? FaultOfCopy<TIdentity>(TIdentity identity, ICodec<TIdentity> codec)
         where TIdentity : IIdentity<TIdentity>
     {
-        if (!TryCopy(identity, codec, out var copy))
+        TIdentity copy;
+
+        try
         {
-            return $"The codec refuses the identity '{identity}', which it has written itself. Read the fields that you write, in the same order.";
+            if (!TryCopy(identity, codec, out copy))
+            {
+                return $"The codec refuses the identity '{identity}', which it has written itself. Read the fields that you write, in the same order.";
+            }
+        }
+#pragma warning disable CA1031 // Any exception of the codec is a finding.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            return $"The codec throws {exception.GetType().Name} for the identity '{identity}': {exception.Message} It must write exactly as many bytes "
+                + "as GetMemberSize returns, and read the same fields back.";
         }
 
         return identity.Equals(copy)
@@ -78,14 +88,21 @@ internal static class IdentityContract
             return $"TryRenew returns true for '{identity}' without an identity. Return false if it cannot be renewed.";
         }
 
-        // The protocol treats a renewal that changes nothing as none. One that reads the clock does that now and then, which must not prevent a start.
-        var loses = !renewed.Equals(identity) && !renewed.WinsAddressConflict(identity);
+        if ((FaultAtOneAddress(identity, renewed) ?? FaultOfCopy(renewed, codec)) is { } fault)
+        {
+            return fault;
+        }
 
-        return FaultAtOneAddress(identity, renewed)
-            ?? (
-                loses
-                    ? $"TryRenew turns '{identity}' into '{renewed}', which does not win over it. WinsAddressConflict must be true for the newer identity."
-                    : FaultOfCopy(renewed, codec)
-            );
+        if (!renewed.Equals(identity))
+        {
+            return renewed.WinsAddressConflict(identity)
+                ? null
+                : $"TryRenew turns '{identity}' into '{renewed}', which does not win over it. WinsAddressConflict must be true for the newer identity.";
+        }
+
+        // The protocol treats a renewal that changes nothing as none. One that reads the clock does that now and then, which must not prevent a start.
+        return Encode(renewed, codec).AsSpan().SequenceEqual(Encode(identity, codec))
+            ? null
+            : $"Equals is true for '{identity}' and its renewal '{renewed}', although the codec writes them differently. Compare the generation too.";
     }
 }

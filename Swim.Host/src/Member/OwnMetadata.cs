@@ -222,6 +222,7 @@ internal sealed class OwnMetadata(HostedMember member)
             Traits with
             {
                 HasNoQueryHandler = _queries.Count == 0,
+                SkipsDrainingOwners = true,
             }
         );
     }

@@ -19,13 +19,15 @@ internal enum AdmissionMark
 /// <param name="HasOwnership">Whether the member has an ownership, and so handles the keys that it owns.</param>
 /// <param name="Mark">Whether the member waits for admission.</param>
 /// <param name="HasNoQueryHandler">Whether the member answers only the queries of Swim itself (R17.3).</param>
+/// <param name="SkipsDrainingOwners">Whether the member's ownership maps leave out draining members, which those of the previous release do not.</param>
 internal sealed record MemberTraits(
     bool LosesKeys = false,
     ulong RankedAs = 0,
     bool HasNamesake = false,
     bool HasOwnership = false,
     AdmissionMark Mark = AdmissionMark.None,
-    bool HasNoQueryHandler = false
+    bool HasNoQueryHandler = false,
+    bool SkipsDrainingOwners = false
 )
 {
     public const int MaxSize = 1 + sizeof(ulong);
@@ -34,6 +36,7 @@ internal sealed record MemberTraits(
     private const int HasNamesakeBit = 4;
     private const int HasOwnershipBit = 8;
     private const int HasNoQueryHandlerBit = 64;
+    private const int SkipsDrainingOwnersBit = 128;
 
     public void Write(ContentWriter writer)
     {
@@ -44,6 +47,7 @@ internal sealed record MemberTraits(
             | (HasOwnership ? HasOwnershipBit : 0)
             | (int)Mark
             | (HasNoQueryHandler ? HasNoQueryHandlerBit : 0)
+            | (SkipsDrainingOwners ? SkipsDrainingOwnersBit : 0)
         );
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[1..], RankedAs);
         writer.Write(RankedAs == 0 ? bytes[..1] : bytes);
@@ -65,7 +69,8 @@ internal sealed record MemberTraits(
             Mark: (bits & (int)AdmissionMark.Waits) != 0
                 ? AdmissionMark.Waits
                 : (AdmissionMark)(bits & (int)AdmissionMark.Willing),
-            HasNoQueryHandler: (bits & HasNoQueryHandlerBit) != 0
+            HasNoQueryHandler: (bits & HasNoQueryHandlerBit) != 0,
+            SkipsDrainingOwners: (bits & SkipsDrainingOwnersBit) != 0
         );
     }
 }

@@ -26,6 +26,7 @@ public enum Mistake
     HandlerNeedsSender,
     HandlersShareState,
     KeyIgnoresName,
+    OlderKeyInvalidates,
     FilterRefusesAll,
 }
 

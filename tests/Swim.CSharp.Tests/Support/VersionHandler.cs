@@ -3,7 +3,8 @@ namespace Swim.CSharp.Tests.Support;
 internal sealed record VersionKey(byte Name, byte Version, Mistake Mistake) : IInvalidates<VersionKey>
 {
     public bool Invalidates(VersionKey other) =>
-        (Name == other.Name || Mistake == Mistake.KeyIgnoresName) && Version > other.Version;
+        (Name == other.Name || Mistake == Mistake.KeyIgnoresName)
+        && (Mistake == Mistake.OlderKeyInvalidates ? Version < other.Version : Version > other.Version);
 }
 
 /// <summary>A user's handler, which has the given mistake. A broadcast has a byte for its name, and a byte for its version.</summary>

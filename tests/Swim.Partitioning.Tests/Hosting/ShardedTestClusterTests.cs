@@ -60,7 +60,7 @@ public sealed class ShardedTestClusterTests : IAsyncDisposable
     {
         await FormAsync(2);
         using var meters = _hosts[0].Measure("swim.ownership");
-        var entry = $"2 owners, and the fingerprint {_hosts[0].Ownership().Current.Fingerprint:x16}";
+        var entry = $"Owners: 2, fingerprint: {_hosts[0].Ownership().Current.Fingerprint:x16}";
 
         await Deadline.UntilAsync(
             () =>

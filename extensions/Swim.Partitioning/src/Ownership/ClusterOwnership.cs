@@ -132,12 +132,17 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         _member.TestHost?.AddCatchUp(CatchUp);
     }
 
-    /// <summary>A draining member wants no new work, so it owns keys only while no other member would.</summary>
+    /// <summary>
+    /// A draining member wants no new work, so it owns keys only while no other member would. All owners must follow this rule, because two owners
+    /// would otherwise send each other the requests for a key.
+    /// </summary>
     private static ChosenMember[] WithoutDraining(
         ChosenMember[] members,
         SwimSnapshot<NodeIdentity> snapshot
     ) =>
-        Array.FindAll(members, member => !snapshot.GetMetadata(member.Identity).IsDraining) is [_, ..] staying
+        members.All(member => snapshot.GetMetadata(member.Identity).Traits is { SkipsDrainingOwners: true })
+        && Array.FindAll(members, member => !snapshot.GetMetadata(member.Identity).IsDraining)
+            is [_, ..] staying
             ? staying
             : members;
 

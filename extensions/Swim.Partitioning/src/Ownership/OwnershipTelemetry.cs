@@ -46,7 +46,7 @@ internal sealed partial class OwnershipTelemetry : IDisposable
     [LoggerMessage(
         70,
         LogLevel.Information,
-        "The ownership map has changed: it has {Owners} owners, and the fingerprint {Fingerprint:x16}"
+        "The ownership map has changed. Owners: {Owners}, fingerprint: {Fingerprint:x16}"
     )]
     private static partial void Changed(ILogger logger, int owners, ulong fingerprint);
 }
