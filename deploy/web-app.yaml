@@ -1,6 +1,6 @@
-# An ASP.NET Core application with Swim on three pods. README.md says what the application and the namespace must have.
+# An ASP.NET Core application with Swim on three pods. docs/production.md says what the application must have.
 
-# The only seed. Its name resolves to the addresses of all pods.
+# A seed whose name resolves to the addresses of all pods.
 apiVersion: v1
 kind: Service
 metadata:
