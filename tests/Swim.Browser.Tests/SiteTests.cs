@@ -18,7 +18,7 @@ public sealed class SiteTests(Chromium chromium) : IClassFixture<Chromium>
     [InlineData("consistent hashing", "ownership")]
     [InlineData("heartbeat", "how-it-works")]
     [InlineData("backpressure", "messages")]
-    [InlineData("graceful shutdown", "production")]
+    [InlineData("graceful shutdown", "health")]
     public async Task The_first_result_for_a_usual_term_is_its_guide(string term, string guide)
     {
         await using var site = await ServeAsync();
