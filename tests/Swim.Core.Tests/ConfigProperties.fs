@@ -97,7 +97,7 @@ let private outOfBounds (config: SwimConfig) : string list =
         "IndirectProbes", isCount config.IndirectProbes
         "MaxTransmissions", isCount config.MaxTransmissions
         "SuspectToDownAfter", isDuration config.SuspectToDownAfter
-        "RemoveDownAfter", isDuration config.RemoveDownAfter
+        "RemoveDownAfter", isDuration config.RemoveDownAfter || config.RemoveDownAfter = TimeSpan.MaxValue
         "MaxMembers", config.MaxMembers > 0
         "MaxPacketSize", 128 <= config.MaxPacketSize && config.MaxPacketSize <= 65507
         "TransmissionMultiplier", isFrom 0 50 config.TransmissionMultiplier

@@ -132,7 +132,8 @@ public sealed class TestClockTests : IAsyncLifetime
 
     [Theory]
     [InlineData("a request for a rate limit", "^[^.]*stands still")]
-    [InlineData("the direct message price", "^(?!.*stands still).*just slow")]
+    [InlineData("the direct message price", "^[^.]*stands still")]
+    [InlineData("the direct message slow", "^(?!.*stands still).*just slow")]
     [InlineData("a query", "^(?!.*stands still).*just slow")]
     public async Task A_long_wait_is_named_in_a_warning_that_blames_the_clock_only_if_no_code_of_the_application_is_awaited(
         string what,
@@ -140,7 +141,9 @@ public sealed class TestClockTests : IAsyncLifetime
     )
     {
         var hosts = await FormAsync(2, swim =>
-            swim.AddClusterRateLimits().AddMessageHandler("price", (_, _, _) => default)
+            swim.AddClusterRateLimits()
+                .AddMessageHandler("price", (_, _, _) => default)
+                .AddMessageHandler("slow", (_, _, stop) => new(Task.Delay(Timeout.Infinite, stop)))
         );
         await _cluster.AdvanceAsync(TimeSpan.FromSeconds(5), Deadline.Token);
         await SplitAsync(hosts[1]);
@@ -150,10 +153,17 @@ public sealed class TestClockTests : IAsyncLifetime
         _ = what switch
         {
             "a query" => hosts[0]
-                .Cluster.QueryAsync("price", cancellationToken: Deadline.Token)
+                .Cluster.QueryAsync("ping", cancellationToken: Deadline.Token)
                 .ToListAsync(Deadline.Token)
                 .AsTask(),
             "a request for a rate limit" => AcquireAsync(hosts[0], "user"),
+            "the direct message slow" => messenger.CallAsync(
+                hosts[0].Cluster.Identity,
+                "slow",
+                default,
+                null,
+                Deadline.Token
+            ),
             _ => (Task)messenger.CallAsync(hosts[1].Cluster.Identity, "price", default, null, Deadline.Token),
         };
 

@@ -21,7 +21,10 @@ public sealed class SettingsSchemaTests
     {
         var inSchema = Settings.Select(setting => setting.Key).ToList();
         var onPage = Regex
-            .Matches(RepositoryFiles.Read("docs", "settings.md"), @"(?m)(?<=^\| `[^|]*|^\| )`(\w+)`")
+            .Matches(
+                RepositoryFiles.Read("docs", "settings.md").Split("## Options of SwimNode")[0],
+                @"(?m)(?<=^\| `[^|]*|^\| )`(\w+)`"
+            )
             .Select(name => name.Groups[1].Value)
             .ToList();
         var all = inSchema.Union(onPage).Union(SettingsBinder.Names).ToList();

@@ -41,6 +41,7 @@ public sealed class OwnMergeTests : NodeTests
         await using var east = Cluster.Start(options with { AdvertiseEndPoint = toEast.EndPoint });
         await using var west = Cluster.Start(options with { AdvertiseEndPoint = toWest.EndPoint }, east);
         Connect();
+        await west.WaitWhileJoiningAsync(Deadline.Token);
         await UntilEachSeesAsync(1);
         toEast.PassOnTo();
         toWest.PassOnTo();
