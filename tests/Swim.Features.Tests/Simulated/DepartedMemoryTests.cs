@@ -61,7 +61,7 @@ public sealed class DepartedMemoryTests
 
     /// <summary>
     /// Returns the bytes to compare. Encrypted sessions are forgotten after a fixed time and not with their members, so they are left out if the day
-    /// is too short for that time.
+    /// is too short for that time. The pool of buffers is left out too, because all tests of the process share it.
     /// </summary>
     private static long CountDue(LiveHeap heap) =>
         heap
@@ -69,6 +69,7 @@ public sealed class DepartedMemoryTests
                 Day >= 2 * KnownSessions.QuietTime
                 || !one.Key.StartsWith(nameof(KnownSessions), StringComparison.Ordinal)
             )
+            .Where(one => !one.Key.StartsWith("StreamSettings.<Buffers>", StringComparison.Ordinal))
             .Sum(one => one.Value);
 
     private static string Describe(LiveHeap before, LiveHeap after) =>
