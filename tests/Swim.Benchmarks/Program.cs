@@ -35,8 +35,9 @@ const string Usage = """
                                                       twenty minutes; it needs Linux, and names the packages that are missing
     footprint [--app DIR] [--starts N] [--json]       what a web application costs in its first minute and when idle: alone,
                                                       with Redis, with Redis and Hangfire, with membership and with all features.
-                                                      With --starts, the cost of its start, down to a quarter of a core. DIR
-                                                      has another build of tests/Swim.Footprint, such as a precompiled one
+                                                      With --starts, the cost of its start, down to a quarter of a core. DIR has
+                                                      another build of tests/Swim.Footprint, such as a precompiled one, which then
+                                                      takes turns with the default build, both with all features
     scale-out [--instances N] [--json]                three instances with a job, or with keyed workers, grow to 18 and to 31
     limits [--members N] [--work one-key|many-keys] [--rounds N] [--limit N] [--json]
                                                       rate limiters on 3 and 8 processes, beside RedisRateLimiting; the limit

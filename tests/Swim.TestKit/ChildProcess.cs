@@ -16,18 +16,30 @@ public class ChildProcess : IAsyncDisposable
     /// <param name="deadline">The limit of each wait.</param>
     /// <param name="folder">The working directory; null for that of this process.</param>
     /// <param name="showsErrors">Whether its standard error is that of this process. Otherwise the caller must follow it.</param>
-    public ChildProcess(string[] command, TimeSpan deadline, string? folder = null, bool showsErrors = false)
+    /// <param name="variables">Environment variables, beside those of this process.</param>
+    public ChildProcess(
+        string[] command,
+        TimeSpan deadline,
+        string? folder = null,
+        bool showsErrors = false,
+        (string Name, string Value)[]? variables = null
+    )
     {
+        var start = new ProcessStartInfo(command[0], command[1..])
+        {
+            WorkingDirectory = folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = !showsErrors,
+        };
+
+        foreach (var (name, value) in variables ?? [])
+        {
+            start.Environment[name] = value;
+        }
+
         _deadline = deadline;
-        _process = Process.Start(
-            new ProcessStartInfo(command[0], command[1..])
-            {
-                WorkingDirectory = folder,
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = !showsErrors,
-            }
-        )!;
+        _process = Process.Start(start)!;
         Id = _process.Id;
     }
 

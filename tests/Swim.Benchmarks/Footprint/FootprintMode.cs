@@ -11,25 +11,24 @@ internal static class FootprintMode
 
     private static double?[] Cores => OperatingSystem.IsLinux() ? [null, 1, 0.5, 0.25] : [null];
 
-    /// <param name="folder">The folder of a build of the application; null for the one that was built with this program.</param>
+    /// <param name="folder">Another build of the application, to compare with all features; null to compare the variants.</param>
     /// <param name="starts">How often each variant starts with each share of a core; null for the table of idle instances.</param>
     /// <param name="isJson">Whether the rows are JSON.</param>
     public static async Task<int> RunAsync(string? folder, int? starts, bool isJson)
     {
-        folder ??= Path.GetDirectoryName(
+        var built = Path.GetDirectoryName(
             BuiltProgram.PathOf($"tests/{FootprintProgram.Name}", FootprintProgram.Name)
         )!;
+        var profile = Directory.CreateTempSubdirectory("swim-footprint-");
 
         try
         {
             using var redis = RedisServer.IsInstalled
                 ? await RedisServer.StartAsync()
                 : throw new BenchmarkException(RedisServer.Missing);
-            var programs = Array.ConvertAll(Variants, variant => new FootprintProgram(
-                folder,
-                variant,
-                redis.Address
-            ));
+            FootprintProgram[] programs = folder is null
+                ? Array.ConvertAll(Variants, variant => Create(variant, built, variant))
+                : [Create("default", built, "all"), Create("app", folder, "all")];
             var report = new Report(isJson);
             await (
                 starts is { } count
@@ -37,25 +36,46 @@ internal static class FootprintMode
                     : MeasureIdleAsync(programs, report)
             );
             return 0;
+
+            FootprintProgram Create(string label, string build, string variant) =>
+                new(label, build, variant, redis.Address, profile.CreateSubdirectory(label));
         }
         catch (BenchmarkException error)
         {
             await Console.Error.WriteLineAsync(error.Message);
             return 1;
         }
+        finally
+        {
+            profile.Delete(recursive: true);
+        }
     }
 
+    /// <summary>The programs take turns, so that a machine whose speed changes slows them alike.</summary>
     private static async Task MeasureStartsAsync(FootprintProgram[] programs, int count, Report report)
     {
-        foreach (var program in programs)
+        var clusters = Array.ConvertAll(programs, program => new MeasuredStarts(program));
+
+        try
         {
-            await using var starts = new MeasuredStarts(program);
-            await starts.StartOthersAsync();
+            foreach (var cluster in clusters)
+            {
+                await cluster.StartOthersAsync();
+            }
 
             foreach (var cores in Cores)
             {
-                report.Add(await starts.MeasureAsync(cores, count));
+                foreach (var cluster in Enumerable.Repeat(clusters, count).SelectMany(turn => turn))
+                {
+                    await cluster.MeasureAsync(cores);
+                }
+
+                Array.ForEach(clusters, cluster => report.Add(cluster.ToRow(cores)));
             }
+        }
+        finally
+        {
+            await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
         }
     }
 

@@ -5,16 +5,24 @@ using Swim.TestKit;
 namespace Swim.Benchmarks.Footprint;
 
 /// <summary>Starts instances of one variant of Swim.Footprint, which form an encrypted cluster if the variant has Swim.</summary>
+/// <param name="label">Names the row of the results.</param>
 /// <param name="folder">Has a build of that application.</param>
 /// <param name="redis">The address of a Redis server.</param>
-internal sealed class FootprintProgram(string folder, string variant, string redis)
+/// <param name="profile">Replaces the user's profile, in which Swim would find the login keys of an earlier run, and refuse to start.</param>
+internal sealed class FootprintProgram(
+    string label,
+    string folder,
+    string variant,
+    string redis,
+    DirectoryInfo profile
+)
 {
     public const string Name = "Swim.Footprint";
 
     private readonly string _key = SwimKey.Create().Reveal();
     private readonly int _seedPort = RedisServer.FreePort();
 
-    public string Variant => variant;
+    public string Label => label;
 
     public bool HasSwim => variant is not ("none" or "redis" or "hangfire");
 
@@ -41,7 +49,13 @@ internal sealed class FootprintProgram(string folder, string variant, string red
 
         try
         {
-            return new ChildProcess(command, Deadline.Longest, folder, showsErrors: true);
+            return new ChildProcess(
+                command,
+                Deadline.Longest,
+                folder,
+                showsErrors: true,
+                variables: [("LOCALAPPDATA", profile.FullName)]
+            );
         }
         catch (Win32Exception error)
         {

@@ -61,7 +61,7 @@ internal sealed class MeasuredApplication(FootprintProgram program) : ProcessClu
         var firstMinutes = await Task.WhenAll(_firstMinutes);
         return new
         {
-            variant = program.Variant,
+            variant = program.Label,
             threads = Median(_idle.Select(idle => (double)idle.Usage.Threads)),
             residentMegabytes = Median(_idle.Select(idle => idle.Usage.ResidentMegabytes)),
             firstMinuteSeconds = Median(
@@ -109,7 +109,7 @@ internal sealed class MeasuredApplication(FootprintProgram program) : ProcessClu
             && await client.GetStringAsync($"{_newestUrl}/others", Deadline.Token) != $"{Instances - 1}"
         )
         {
-            throw new BenchmarkException($"The instances of {program.Variant} have not formed one cluster.");
+            throw new BenchmarkException($"The instances of {program.Label} have not formed one cluster.");
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class MeasuredApplication(FootprintProgram program) : ProcessClu
         var status = await answer.ReadLineAsync(Deadline.Token);
         return status == "HTTP/1.1 200 OK"
             ? clock.Elapsed.TotalMilliseconds
-            : throw new BenchmarkException($"An instance of {program.Variant} has answered '{status}'.");
+            : throw new BenchmarkException($"An instance of {program.Label} has answered '{status}'.");
     }
 
     private sealed record IdleInstance(IdleUsage Usage, UsageTotals Before, UsageTotals After);

@@ -9,6 +9,8 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
     // How long a new instance is watched. A suspicion or a warning that the start has caused comes within this time.
     private static readonly TimeSpan WatchTime = TimeSpan.FromSeconds(3);
 
+    private readonly List<Start> _starts = [];
+
     public async Task StartOthersAsync()
     {
         while (program.HasSwim && Members.Count < 2)
@@ -17,35 +19,30 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
         }
     }
 
-    /// <summary>Returns a row with the medians of the starts, and with their sums of warnings and suspicions.</summary>
-    /// <param name="cores">The share of one core that the new instance gets; null for all cores.</param>
-    public async Task<object> MeasureAsync(double? cores, int count)
+    /// <summary>Returns a row with the medians of the starts that had these cores, and with their sums of warnings and suspicions.</summary>
+    public object ToRow(double? cores)
     {
-        List<Start> starts = [];
-        var earlierWarnings = await CountWarningsOfOthersAsync();
-
-        while (starts.Count < count)
-        {
-            starts.Add(await StartAsync(cores));
-        }
+        var starts = _starts.FindAll(start => start.Cores == cores);
 
         return new
         {
-            variant = program.Variant,
+            variant = program.Label,
             cores = cores ?? Environment.ProcessorCount,
             processorMs = Median(start => start.Usage.ProcessorMs),
             compiledMethods = Median(start => start.Usage.CompiledMethods),
             healthyMs = Median(start => start.HealthyMs),
             warnings = starts.Sum(start => start.Warnings),
-            warningsOfOthers = await CountWarningsOfOthersAsync() - earlierWarnings,
+            warningsOfOthers = starts.Sum(start => start.WarningsOfOthers),
             suspectedStarts = starts.Count(start => start.IsSuspected),
         };
 
         double? Median(Func<Start, double> read) => Report.Quantile([.. starts.Select(read)], 0.5);
     }
 
-    private async Task<Start> StartAsync(double? cores)
+    /// <param name="cores">The share of one core that the new instance gets; null for all cores.</param>
+    public async Task MeasureAsync(double? cores)
     {
+        var earlierWarnings = await CountWarningsOfOthersAsync();
         var clock = Stopwatch.StartNew();
         await using var instance = program.Start(isSeed: false, cores is null ? [] : ProcessorQuota.OneCore);
         Start start;
@@ -56,12 +53,12 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
             var healthyMs = clock.ElapsedMilliseconds;
             await Task.Delay(program.HasSwim && cores < 1 ? WatchTime : TimeSpan.Zero);
             var troubles = await program.AskForTroublesAsync(instance);
-            start = new(usage, healthyMs, troubles.Warnings, IsSuspected: troubles.Refutations > 0);
+            start = new(cores, usage, healthyMs, troubles.Warnings, IsSuspected: troubles.Refutations > 0);
         }
 
         instance.CloseInput();
         await instance.ExitAsync();
-        return start;
+        _starts.Add(start with { WarningsOfOthers = await CountWarningsOfOthersAsync() - earlierWarnings });
     }
 
     private async Task<UsageTotals> AwaitHealthAsync(ChildProcess instance)
@@ -73,5 +70,14 @@ internal sealed class MeasuredStarts(FootprintProgram program) : ProcessCluster<
     private async Task<long> CountWarningsOfOthersAsync() =>
         (await Task.WhenAll(Members.Select(program.AskForTroublesAsync))).Sum(troubles => troubles.Warnings);
 
-    private sealed record Start(UsageTotals Usage, long HealthyMs, long Warnings, bool IsSuspected);
+    private sealed record Start(
+        double? Cores,
+        UsageTotals Usage,
+        long HealthyMs,
+        long Warnings,
+        bool IsSuspected
+    )
+    {
+        public long WarningsOfOthers { get; init; }
+    }
 }
