@@ -218,6 +218,10 @@ stage_kubernetes() {
     with_namespaces .ci/kubernetes --no-build
 }
 
+stage_machines() {
+    with_namespaces .ci/machines artifacts/packages
+}
+
 stage_docker() {
     with_namespaces .ci/docker --no-build
 }

@@ -105,7 +105,7 @@ jobs:
           - format lint quick build releases long traces demo libraries
           - models
           - build mutants trace-mutants
-          - build units pack packages site guides
+          - build units pack packages site guides machines
           - build job-faults crashes lock-faults search
           - optimized fleet
           - build peers kubernetes docker one-address platforms release

@@ -1,0 +1,52 @@
+# A user of the Blazor template, who reaches the application through nginx.
+# shellcheck shell=bash
+
+site=http://10.0.0.9
+account=(--data-urlencode Input.Email=ann@example.org --data-urlencode 'Input.Password=Secret-123')
+
+browse() {
+    curl --fail --silent --show-error --location --max-time 10 --cookie /run/cookies --cookie-jar /run/cookies "$@"
+}
+
+register_and_log_in() {
+    local link
+    link=$(browse "$site/Account/Register" --data _handler=register "${account[@]}" --data-urlencode 'Input.ConfirmPassword=Secret-123' |
+        grep -oP 'href="\K[^"]*ConfirmEmail[^"]*')
+    browse "${link//&amp;/\&}" >/dev/null
+    browse "$site/Account/Login" --data _handler=login "${account[@]}" >/dev/null
+    is_logged_in || fail 'the login has failed'
+}
+
+is_logged_in() {
+    local page
+    page=$(browse "$site/auth") && [[ $page == *'Hello ann@example.org'* ]]
+}
+
+# The negotiation and the first poll arrive at different instances, so the poll succeeds only with affinity.
+opens_circuit() {
+    local script token
+    script=$(browse "$site" | grep -oP 'src="\K_framework/blazor[^"]*')
+    browse "$site/$script" >/dev/null
+    token=$(browse --data '' "$site/_blazor/negotiate?negotiateVersion=1" | jq -r .connectionToken)
+    browse "$site/_blazor?id=$token"
+}
+
+# visit_during COMMAND...: loads a page that needs the login ten times a second, and fails if one of those requests does.
+visit_during() {
+    touch /run/visiting
+
+    (
+        local visits=0
+        while [ -e /run/visiting ]; do
+            is_logged_in || fail "request $((visits + 1)) of the visitor has failed"
+            visits=$((visits + 1))
+            sleep 0.1
+        done
+        echo "all $visits requests of the visitor have succeeded"
+    ) &
+
+    local visitor=$!
+    "$@"
+    rm /run/visiting
+    wait "$visitor"
+}
