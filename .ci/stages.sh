@@ -154,7 +154,7 @@ stage_site() {
 
 # With --full, the commands of all pages run, including those that make the packages.
 stage_guides() {
-    local some=(--packages artifacts/packages docs/{getting-started,library-tutorial,membership,scale-out}.md)
+    local some=(--packages artifacts/packages docs/{getting-started,library-tutorial,sharing,scale-out}.md)
     with_namespaces dotnet run --project tests/Swim.Guides --no-build -- ${quick:+"${some[@]}"}
 }
 

@@ -18,13 +18,19 @@ for machine in "${@:2}"; do
         rm -rf /opt/web.new
         mkdir /opt/web.new
         tar --extract --no-same-owner --directory /opt/web.new
+        chgrp -R web /opt/web.new
+        chmod -R g+rX /opt/web.new
         systemctl stop web
         rm -rf /opt/web
         mv /opt/web.new /opt/web
         systemctl start web'
 
-    if ! ssh "root@$machine" 'curl --fail --silent --output /dev/null --retry 90 --retry-delay 2 --retry-all-errors http://127.0.0.1:8080/ready'; then
-        echo "$machine is not ready after three minutes. Read its log with 'journalctl --unit web'. The later machines are unchanged." >&2
+    # The status is compared, because curl also succeeds with a redirect, as to a login page.
+    status=$(ssh "root@$machine" 'curl --fail --silent --output /dev/null --write-out "%{http_code}" \
+        --retry 90 --retry-delay 2 --retry-all-errors http://127.0.0.1:8080/ready') || true
+
+    if [ "$status" != 200 ]; then
+        echo "$machine is not ready: /ready has the status $status. Read its log with 'journalctl --unit web'. The later machines are unchanged." >&2
         exit 1
     fi
 done

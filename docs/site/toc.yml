@@ -111,7 +111,7 @@ items:
   - name: Testing
     expanded: true
     items:
-      - name: Tests and Aspire
+      - name: Integration and failover tests
         href: docs/testing.md
       - name: Faults in the simulator
         href: samples/SimulatedFaults/README.md

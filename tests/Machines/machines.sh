@@ -19,8 +19,9 @@ fail() {
 }
 
 create_network() {
-    [[ -z $(ip route) ]] || fail 'run .ci/machines instead, because this script changes mounts and the network'
-    mount -t tmpfs none /run
+    local path
+    [[ $(</proc/1/comm) == timeout && -z $(ip route) ]] || fail 'run .ci/machines instead, because this script changes mounts and the network'
+    for path in /run /dev/shm /var/{lib,log}/nginx; do mount -t tmpfs none "$path"; done
     mkdir "$disks" /run/ssh
     ip link set lo up
     # Without an address of its own, a bridge takes that of a machine, and changes it when the machine goes.
@@ -39,9 +40,14 @@ create_network() {
 
 # create_machine NUMBER: a machine that starts only its SSH server.
 create_machine() {
-    local disk=$disks/$1 root=$disks/$1/root
+    local disk=$disks/$1 root=$disks/$1/root path
     mkdir -p "$disk"/{changes,work,root}
     mount -t overlay overlay -o "lowerdir=/,upperdir=$disk/changes,workdir=$disk/work" "$root"
+
+    for path in etc/{systemd/system,machine-id,dropbear} var/{log,lib/dbus} root; do
+        [[ $(realpath -m "$root/$path") == "$root"/* ]] || fail "/$path is a link that leaves the machine's disk"
+    done
+
     rm -rf "$root"/etc/{systemd/system/*,rc?.d,hostname,fstab} "$root"/var/{log/journal,lib/dbus/machine-id} "$root/root/.ssh"
     mkdir -p "$root"/{etc/dropbear,etc/systemd/system/multi-user.target.wants,root/.ssh,var/log/journal}
     printf '%032d\n' "$1" >"$root/etc/machine-id"

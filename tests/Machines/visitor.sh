@@ -22,13 +22,13 @@ is_logged_in() {
     page=$(browse "$site/auth") && [[ $page == *'Hello ann@example.org'* ]]
 }
 
-# The negotiation and the first poll arrive at different instances, so the poll succeeds only with affinity.
+# The negotiation and the first poll go to different instances, so the poll succeeds only with affinity.
 opens_circuit() {
     local script token
     script=$(browse "$site" | grep -oP 'src="\K_framework/blazor[^"]*')
     browse "$site/$script" >/dev/null
-    token=$(browse --data '' "$site/_blazor/negotiate?negotiateVersion=1" | jq -r .connectionToken)
-    browse "$site/_blazor?id=$token"
+    token=$(browse --data '' 'http://10.0.0.1:8080/_blazor/negotiate?negotiateVersion=1' | jq -r .connectionToken)
+    browse "http://10.0.0.2:8080/_blazor?id=$token"
 }
 
 # visit_during COMMAND...: loads a page that needs the login ten times a second, and fails if one of those requests does.

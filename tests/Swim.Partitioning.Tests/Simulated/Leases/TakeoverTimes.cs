@@ -1,6 +1,6 @@
 namespace Swim.Partitioning.Tests.Simulated;
 
-/// <summary>The table of takeovers in <c>docs/jobs.md</c>, with one row for each fault. Jobs and workers share it.</summary>
+/// <summary>The tables of takeovers in <c>docs/jobs.md</c> and <c>spec/leases.md</c>, with one row for each fault. Jobs and workers share them.</summary>
 internal static class TakeoverTimes
 {
     // The manual's "when its run has ended", "about 4 s", "10 s" and "about 21 s", with room for the times of probes and polls.
