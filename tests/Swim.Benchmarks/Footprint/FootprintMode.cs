@@ -19,7 +19,7 @@ internal static class FootprintMode
         var built = Path.GetDirectoryName(
             BuiltProgram.PathOf($"tests/{FootprintProgram.Name}", FootprintProgram.Name)
         )!;
-        var profile = Directory.CreateTempSubdirectory("swim-footprint-");
+        using var profiles = new Folder();
 
         try
         {
@@ -38,16 +38,12 @@ internal static class FootprintMode
             return 0;
 
             FootprintProgram Create(string label, string build, string variant) =>
-                new(label, build, variant, redis.Address, profile.CreateSubdirectory(label));
+                new(label, build, variant, redis.Address, profiles[label]);
         }
         catch (BenchmarkException error)
         {
             await Console.Error.WriteLineAsync(error.Message);
             return 1;
-        }
-        finally
-        {
-            profile.Delete(recursive: true);
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class FootprintProgram(
     string folder,
     string variant,
     string redis,
-    DirectoryInfo profile
+    string profile
 )
 {
     public const string Name = "Swim.Footprint";
@@ -54,7 +54,7 @@ internal sealed class FootprintProgram(
                 Deadline.Longest,
                 folder,
                 showsErrors: true,
-                variables: [("LOCALAPPDATA", profile.FullName)]
+                variables: [("LOCALAPPDATA", profile)]
             );
         }
         catch (Win32Exception error)
