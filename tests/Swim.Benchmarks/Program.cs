@@ -18,7 +18,8 @@ const string Usage = """
     news [--nodes N] [--systems NAME,...] [--kinds NAME,...] [--rounds N] [--samples N] [--json]
                                                       the time until all of 5, 60 and 300 encrypted members know a tag, value,
                                                       event, query, leave, join or crash, beside memberlist, in six minutes; it
-                                                      needs Linux. Each round has new members, and --samples of each kind
+                                                      needs Linux. Each round has new members, and --samples of each kind.
+                                                      The kind queries is a query among ten a second
     interfaces [--tool FILE] [--json]                 each operation through the node, the host, the dashboard's routes and the
                                                       tool, among 5 members and among 120 with 12,000 keys, in seven minutes
     agent [--nodes N] [--seconds N] [--tool FILE] [--no-dashboard] [--json]

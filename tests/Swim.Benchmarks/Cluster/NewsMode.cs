@@ -13,7 +13,7 @@ internal sealed record NewsRow(int Members, string News, Spread? SwimMs, Spread?
     public override string ToString() =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{Members, 4} members  {News, -5}  ms:  Swim {SwimMs, -27} memberlist {MemberlistMs, -27} ratio {Ratio}"
+            $"{Members, 4} members  {News, -7}  ms:  Swim {SwimMs, -27} memberlist {MemberlistMs, -27} ratio {Ratio}"
         );
 }
 

@@ -11,7 +11,19 @@ namespace Swim.Benchmarks.Cluster;
 /// <param name="note">Gets the kind and the milliseconds of each sample. The time is infinite if a member has not learned the news.</param>
 internal sealed class NewsTrial(string system, int size, Action<string, double> note) : IAsyncDisposable
 {
-    public static readonly string[] AllKinds = ["tag", "value", "event", "query", "leave", "join", "crash"];
+    public static readonly string[] AllKinds =
+    [
+        "tag",
+        "value",
+        "event",
+        "query",
+        "queries",
+        "leave",
+        "join",
+        "crash",
+    ];
+
+    private const int SteadyQueries = 50;
 
     // A member that only probes sends two packets a second, and a member that gossips sends up to fifteen more.
     private const int QuietPacketsPerSecond = 4;
@@ -19,6 +31,9 @@ internal sealed class NewsTrial(string system, int size, Action<string, double> 
     // Hundreds of members that start faster overload a small machine, and memberlist does not recover from that.
     // The interval does not divide the period of the gossip, so that the members' timers are spread as on separate machines.
     private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(107);
+
+    // About ten a second. This interval does not divide the period of the gossip either.
+    private static readonly TimeSpan QueryInterval = TimeSpan.FromMilliseconds(97);
 
     private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
@@ -43,6 +58,7 @@ internal sealed class NewsTrial(string system, int size, Action<string, double> 
                 {
                     "tag" => TellAsync(kind),
                     "value" or "event" or "query" when system == FleetSystem.Swim => TellAsync(kind),
+                    "queries" when system == FleetSystem.Swim => QuerySteadilyAsync(),
                     "leave" => LeaveAsync(),
                     "join" => JoinAsync(),
                     _ => Task.CompletedTask,
@@ -119,6 +135,24 @@ internal sealed class NewsTrial(string system, int size, Action<string, double> 
         await TimeAsync(kind, () => _fleet.AskAsync(kind, port));
     }
 
+    /// <summary>Lets a random member send ten queries a second. Each waits for the answers to the one before.</summary>
+    private async Task QuerySteadilyAsync()
+    {
+        await GrowAsync(size);
+        await SettleAsync(_fleet);
+        var port = _fleet.Ports[RandomNumberGenerator.GetInt32(size)];
+        using var timer = new PeriodicTimer(QueryInterval);
+        List<double> times = [];
+
+        while (times.Count < SteadyQueries && await timer.WaitForNextTickAsync())
+        {
+            times.Add(await MeasureAsync(() => _fleet.AskAsync("query", port)));
+        }
+
+        // The first half may still use the allowance of quick rounds that the members saved while they were quiet.
+        await NoteAsync("queries", Report.Quantile([.. times.Skip(SteadyQueries / 2)], 0.5)!.Value);
+    }
+
     private async Task LeaveAsync()
     {
         await GrowAsync(size);
@@ -160,12 +194,19 @@ internal sealed class NewsTrial(string system, int size, Action<string, double> 
         await Task.Delay(TimeSpan.FromMilliseconds(50));
     }
 
-    private async Task TimeAsync(string kind, Func<Task> act)
+    private async Task TimeAsync(string kind, Func<Task> act) =>
+        await NoteAsync(kind, await MeasureAsync(act));
+
+    private async Task<double> MeasureAsync(Func<Task> act)
     {
         var actedAt = Expectation.Now;
         await act();
         var knownAt = await _fleet.AskAsync("known");
-        var milliseconds = knownAt == 0 ? double.PositiveInfinity : Math.Round((knownAt - actedAt) / 1e3, 1);
+        return knownAt == 0 ? double.PositiveInfinity : Math.Round((knownAt - actedAt) / 1e3, 1);
+    }
+
+    private async Task NoteAsync(string kind, double milliseconds)
+    {
         note(kind, milliseconds);
         await Console.Error.WriteLineAsync(
             string.Create(CultureInfo.InvariantCulture, $"  {kind}: {milliseconds} ms")
