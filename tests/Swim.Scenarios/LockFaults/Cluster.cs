@@ -87,7 +87,8 @@ internal sealed class Cluster(int size, string bridge, string name, SemaphoreSli
         });
 
     /// <param name="clockOffset">The error of its clock, in the form of faketime; null for none.</param>
-    public Instance Start(int machine, string? clockOffset = null)
+    /// <param name="furtherSettings">Arguments beside those that all instances have.</param>
+    public Instance Start(int machine, string? clockOffset = null, params string[] furtherSettings)
     {
         var seeds = Enumerable.Range(0, size).Select(seed => $"{Network.AddressOf(seed)}:7946");
         string[] settings =
@@ -99,6 +100,7 @@ internal sealed class Cluster(int size, string bridge, string name, SemaphoreSli
             machine == SpareMachine
                 ? "--Swim:AcknowledgedChecks=no-seeds"
                 : $"--Swim:Seeds={string.Join(',', seeds)}",
+            .. furtherSettings,
         ];
         return Add(Instance.Start(Network.On(machine), clockOffset, settings), machine);
     }

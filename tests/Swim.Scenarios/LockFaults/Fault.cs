@@ -78,7 +78,11 @@ internal sealed record Fault(string Name, string Description, Func<Cluster, Task
     {
         await cluster.Network.SplitAsync([0], cluster.Others);
         await cluster.KillAsync(cluster.Others);
-        var newcomers = Array.ConvertAll(cluster.Others, machine => cluster.Start(machine));
+
+        // Without AloneAfter, a single newcomer would wait for its silent seed, and the lock would not be tested.
+        var newcomers = Array.ConvertAll(cluster.Others, machine =>
+            cluster.Start(machine, clockOffset: null, "--Swim:AloneAfter=5s")
+        );
 
         // Only the holder of a second lease asks the database for the lock.
         await Cluster.UntilAsync(

@@ -44,6 +44,10 @@ internal static class Sandbox
         // The runtime names its diagnostic sockets by process ids, which are not unique across namespaces.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
 
+        // A service keeps its members file in the user's data folder, where it would outlast the scenario.
+        using var data = new Folder();
+        start.Environment["XDG_DATA_HOME"] = data[""];
+
         // The members must not starve each other by spinning, nor by compiling their code a second time unless its cost is measured.
         start.Environment["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0";
 

@@ -69,6 +69,9 @@ internal static class IdleMembers
             }
         );
 
+        // At the exit of the process, each running member would wait for its handover, one after another.
+        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
+
         bool SeesAll(IHost host) =>
             host.Services.GetRequiredService<ISwimCluster>().Members.Count == hosts.Count - 1;
     }
