@@ -8,7 +8,7 @@ internal sealed record CachesOptions
     public const string Usage = """
         caches [--system swim|fusion|own] [--instances N] [--json]
                                                           caches beside FusionCache with Redis, in separate processes: from a
-                                                          removal to a miss, and a local hit; 17 minutes; not on Windows;
+                                                          removal to a miss, and a local hit; 20 minutes; not on Windows;
                                                           own is an application's own cache, with Swim and with Redis's pub/sub
         """;
 
