@@ -32,7 +32,7 @@ internal sealed class NewsTrial(string system, int size, Action<string, double> 
     // The interval does not divide the period of the gossip, so that the members' timers are spread as on separate machines.
     private static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(107);
 
-    // About ten a second. This interval does not divide the period of the gossip either.
+    // About ten queries a second. The interval does not divide the period of the gossip, so that the queries meet all points of that period.
     private static readonly TimeSpan QueryInterval = TimeSpan.FromMilliseconds(97);
 
     private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(500);

@@ -182,7 +182,7 @@ public sealed class HandlerLifetimeTests : HandlerTest
         }
     }
 
-    /// <summary>Publishes when it is stopped, as a request does that ends after the member has left.</summary>
+    /// <summary>A hosted service that publishes while it stops. It simulates a web request that ends after the member has left.</summary>
     private sealed class Farewells(ISwimMessenger messenger, ISwimCluster cluster) : IHostedService
     {
         public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
