@@ -1,11 +1,16 @@
+#!/usr/bin/env dotnet
 #:sdk Microsoft.NET.Sdk.Web
 #:package Microsoft.Data.Sqlite
 #:package Swim.Foca
 #:package Swim.Web
 #:property RestoreAdditionalProjectSources=$(ReleasedPackages)
 #:property PublishAot=false
+#:property AssemblyName=Swim.Compatibility.Tests
+#:include Site.cs
+#:include ../Swim.Compatibility.Tests/Files/DpapiStandIn.cs
 
 // Writes the files that members of the newest release leave behind. README.md says how to run it.
+// The program has the name of the test suite, because only that assembly may replace the encryption of the default key folder.
 
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Compression;
@@ -16,9 +21,11 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Caching.Hybrid;
 using Swim;
+using Swim.Compatibility.Tests.Files;
 using Swim.Foca;
 using Swim.Host;
 using Swim.Partitioning;
+using Swim.Web.DataProtection;
 
 // The steps below poll for what they wait for, so this deadline ends the program if one of them never finishes.
 using var deadline = new Timer(
@@ -47,6 +54,8 @@ await RegisterSeedsAsync();
 await RenewWitnessRowsAsync();
 await ProtectAsync();
 await ProtectInDefaultFolderAsync();
+await ProtectAsOnWindowsAsync();
+await RememberInDefaultFileAsync();
 await RecordShortlyAsync("signed.swimrec", plain with { KeyProvider = keys, Signing = SwimSigning.Required });
 await RecordShortlyAsync(
     "foca.swimrec",
@@ -261,63 +270,107 @@ async Task ProtectAsync()
     manager.RevokeKey(keyIds["revoked"], "It has leaked.");
     manager.DeleteKeys(key => key.KeyId == keyIds["deleted"]);
     await host.StopAsync();
-
-    var json = JsonSerializer.Serialize(payloads, new JsonSerializerOptions { WriteIndented = true });
-    await File.WriteAllTextAsync(Path.Combine(folder, "protected.json"), json + "\n");
+    await WriteJsonAsync("protected.json", payloads);
 }
 
-// Four deployments of one program each protect a text without naming a directory. The folder is stored as an archive, because its paths
-// are too long for a checkout on Windows.
+// Four deployments of one program each protect a text without naming a directory. Then a fifth is refused, because it runs beside the
+// first with the same name and key. The folder is archived while the first runs, so it has the note that a crash leaves behind.
 async Task ProtectInDefaultFolderAsync()
 {
-    var key = SwimKey.Create().Reveal();
-    var stored = new List<object>();
-    (string Environment, string Folder, string ClusterName, string Key)[] deployments =
+    Site[] sites =
     [
-        ("Production", "/srv/shop", "swim", key),
-        ("Staging", "/srv/staging", "staging", SwimKey.Create().Reveal()),
-        ("Production", "/srv/demo", "demo", SwimKey.Create().Reveal()),
-        ("Development", "/src/shop", "swim", ""),
+        Site.Of("Production", "/srv/shop", "swim", SwimKey.Create().Reveal()),
+        Site.Of("Staging", "/srv/staging", "staging", SwimKey.Create().Reveal()),
+        Site.Of("Production", "/srv/demo", "demo", SwimKey.Create().Reveal()),
+        Site.Of("Development", "/src/shop", "swim", ""),
     ];
+    var stored = new List<Site>();
 
-    foreach (var (environment, root, cluster, keys) in deployments)
+    foreach (var site in sites)
     {
-        string[] settings =
-        [
-            "Swim:Bind=127.0.0.1:0",
-            "Swim:AcknowledgedChecks=no-seeds",
-            $"Swim:ClusterName={cluster}",
-            $"Swim:Keys={keys}",
-        ];
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
-            new()
-            {
-                ApplicationName = "Shop",
-                EnvironmentName = environment,
-                Args = settings,
-            }
-        );
-        builder.Environment.ContentRootPath = root;
-        builder.Services.AddDataProtection().PersistKeysToSwim();
-        using var host = builder.Build();
-        await host.StartAsync();
-        var payload = host.Services.GetDataProtector("orders").Protect(root);
-        stored.Add(
-            new
-            {
-                environment,
-                root,
-                settings,
-                payload,
-            }
-        );
-        await host.StopAsync();
+        stored.Add(await site.ProtectAsync());
     }
 
-    var defaultFolder = Path.Combine(home, ".aspnet", "DataProtection-Keys");
-    await ZipFile.CreateFromDirectoryAsync(defaultFolder, Path.Combine(folder, "default-keys.zip"));
-    var json = JsonSerializer.Serialize(stored, new JsonSerializerOptions { WriteIndented = true });
-    await File.WriteAllTextAsync(Path.Combine(folder, "default-keys.json"), json + "\n");
+    using var owner = sites[0].Build();
+    await owner.StartAsync();
+    var copy = sites[0] with { Root = "/srv/copy" };
+
+    try
+    {
+        await copy.ProtectAsync();
+        throw new InvalidOperationException("The second site has started.");
+    }
+    catch (SwimStartException refusal)
+    {
+        Console.WriteLine(refusal.Message);
+    }
+
+    await ArchiveAsync(Path.Combine(home, ".aspnet", "DataProtection-Keys"), "default-keys", stored);
+    await WriteJsonAsync("refused-site.json", copy);
+    await owner.StopAsync();
+}
+
+// The default folder in the form that it has on Windows, with a stand-in for DPAPI.
+async Task ProtectAsOnWindowsAsync()
+{
+    var profile = Path.Combine(home, "windows");
+    var dpapi = new DpapiStandIn();
+    var site = Site.Of("Production", "/srv/shop", "swim", SwimKey.Create().Reveal());
+    var stored = await site.ProtectAsync(new DefaultFolder(profile) { Protection = new(dpapi, dpapi) });
+    await ArchiveAsync(profile, "windows-keys", stored);
+}
+
+// A key folder is stored as an archive, because its paths are too long for a checkout on Windows.
+async Task ArchiveAsync(string keyFolder, string name, object sites)
+{
+    await ZipFile.CreateFromDirectoryAsync(keyFolder, Path.Combine(folder, $"{name}.zip"));
+    await WriteJsonAsync($"{name}.json", sites);
+}
+
+Task WriteJsonAsync(string name, object value) =>
+    File.WriteAllTextAsync(
+        Path.Combine(folder, name),
+        JsonSerializer.Serialize(
+            value,
+            new JsonSerializerOptions(JsonSerializerOptions.Web) { WriteIndented = true }
+        ) + "\n"
+    );
+
+// A service that names no members file sees one of its seeds leave, and stops while another seed runs. Only a service with a fixed port
+// that is not bound to loopback keeps the default file.
+async Task RememberInDefaultFileAsync()
+{
+    Environment.SetEnvironmentVariable("STATE_DIRECTORY", Path.Combine(folder, "state"));
+    var options = plain with { ClusterName = "orders", KeyProvider = keys };
+    await using var staying = Start(options with { BindEndPoint = new(IPAddress.Loopback, 17947) });
+    await using var leaving = Start(options with { BindEndPoint = new(IPAddress.Loopback, 17948) }, staying);
+    var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+        new()
+        {
+            Args =
+            [
+                "Swim:Bind=0.0.0.0:17946",
+                "Swim:Advertise=127.0.0.1",
+                "Swim:ClusterName=orders",
+                $"Swim:KeysFile={Path.Combine(folder, "keys")}",
+                "Swim:Seeds=127.0.0.1:17947,127.0.0.1:17948",
+            ],
+        }
+    );
+    builder.Services.AddSwim();
+    using var host = builder.Build();
+    await host.StartAsync();
+    await host.Services.GetRequiredService<ISwimCluster>().WaitWhileJoiningAsync();
+    await SeesAsync(leaving, 2);
+    await leaving.LeaveAsync();
+    var path = Path.Combine(folder, "state", "swim", "members-0.0.0.0-17946");
+
+    while (!File.Exists(path) || !File.ReadLines(path).Contains("# left 127.0.0.1:17948"))
+    {
+        await Task.Delay(10);
+    }
+
+    await host.StopAsync();
 }
 
 static async Task<IHost> StartServiceAsync(Action<IServiceCollection> add)
@@ -329,6 +382,9 @@ static async Task<IHost> StartServiceAsync(Action<IServiceCollection> add)
             Args = ["Swim:Bind=127.0.0.1:0", "Swim:AcknowledgedChecks=no-key,no-seeds"],
         }
     );
+
+    // A path of this machine does not belong in the notes of the key directory.
+    builder.Environment.ContentRootPath = "/srv/shop";
     add(builder.Services);
     var host = builder.Build();
     await host.StartAsync();

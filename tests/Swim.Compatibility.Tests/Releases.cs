@@ -10,6 +10,7 @@ internal static class Releases
     public const string V887 = "0.1.0-alpha.0.887";
     public const string V1369 = "0.1.0-alpha.0.1369";
     public const string V1682 = "0.1.0-alpha.0.1682";
+    public const string V1822 = "0.1.0-alpha.0.1822";
 
     /// <summary>All releases, the oldest first. The files that each of them stored must open.</summary>
     public static IReadOnlyList<string> All { get; } =

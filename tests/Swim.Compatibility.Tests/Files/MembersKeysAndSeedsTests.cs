@@ -7,6 +7,8 @@ public sealed class MembersKeysAndSeedsTests
 {
     public static TheoryData<string> Versions => [.. Releases.All];
 
+    public static TheoryData<string> VersionsWithDefaultFile => [.. Releases.From(Releases.V1822)];
+
     [Theory]
     [MemberData(nameof(Versions))]
     public void The_members_that_the_release_remembered_are_known_and_its_generation_is_superseded(
@@ -23,10 +25,34 @@ public sealed class MembersKeysAndSeedsTests
 
         var remembered = Errands.ReadMembers(options)!;
         Assert.NotEmpty(remembered.Members);
-        Assert.Equal(lines[2..^1], remembered.Members.Select(member => $"{member}"));
+        Assert.Equal(
+            lines[2..^1].Where(line => !line.StartsWith('#')),
+            remembered.Members.Select(member => $"{member}")
+        );
 
         var behind = new NodeIdentity(new IPEndPoint(IPAddress.Loopback, 7946), 1);
         Assert.Equal(generation + 1, remembered.Supersede(behind).Generation);
+    }
+
+    /// <summary>R17.12: the comments of the file say with which set-up the member was admitted, and which seeds had left.</summary>
+    [Theory]
+    [MemberData(nameof(VersionsWithDefaultFile))]
+    public void The_default_members_file_keeps_its_name_and_tells_of_the_last_run(string version)
+    {
+        using var keys = new FileKeyProvider(ReleasedFiles.PathOf(version, "keys"));
+        using var settings = new MemberSettings(new() { Bind = "0.0.0.0:17946" }, null, false, false);
+        var name = Path.Combine(settings.Node.MembersPath!.Split(Path.DirectorySeparatorChar)[^2..]);
+        var path = Path.Combine(ReleasedFiles.PathOf(version, "state"), name);
+
+        var remembered = Errands.ReadMembers(settings.Node with { MembersPath = path });
+
+        Assert.NotNull(remembered);
+        Assert.Equal([IPEndPoint.Parse("127.0.0.1:17947")], remembered.Members);
+        Assert.Equal([IPEndPoint.Parse("127.0.0.1:17948")], remembered.Leavers);
+        Assert.Equal(
+            MembersFile.SetupsOf(IPEndPoint.Parse("127.0.0.1:17946"), ["orders"], keys.GetKeys()),
+            remembered.Setups
+        );
     }
 
     [Theory]

@@ -42,6 +42,12 @@ public sealed class RecordingTests
                 .Order(StringComparer.Ordinal)
         );
 
+    [Fact]
+    public void The_format_9_is_among_the_recordings() =>
+        Assert.All(Directory.GetFiles(ReleasedFiles.FolderOf(Releases.V1822), "*.swimrec*"), path =>
+            Assert.Equal("SWIMREC\u0009"u8, File.ReadAllBytes(path).AsSpan(0, 8))
+        );
+
     // Later versions may say more, but not less. The tool skips no steps, so it lacks the two fields that count skipped steps and name their rules.
     private static void AssertHas(JsonElement expected, JsonElement actual, string where)
     {

@@ -22,6 +22,7 @@ public sealed class AllFeaturesTests
         await Task.WhenAll([
             .. all.Select(shop => EventArrivesAsync(shop, all)),
             .. all.Select(shop => MessagesArriveAsync(shop, all)),
+            .. Pairs(all).Select(pair => QueryWaitsOnlyForItsHandlerAsync(pair.From, pair.To)),
             LeaseMovesToEachAsync(all),
             RemovalsArriveAsync("prices", all),
             RemovalsArriveAsync("rates", all),
@@ -34,6 +35,8 @@ public sealed class AllFeaturesTests
             cluster.JobsRunAsync(),
         ]);
 
+        // A drain moves keys, which would disturb the checks of forwarding and of the rate limit.
+        await EachGivesUpItsKeysWhileItDrainsAsync(all);
         await cluster.StopAndCheckRunsAsync();
     }
 
@@ -71,6 +74,23 @@ public sealed class AllFeaturesTests
             await from.AskAsync($"send {to.Name} to-one");
             await HearsAsync(to, $"to-all from {from.Name}");
             await HearsAsync(to, $"to-one from {from.Name}");
+        }
+    }
+
+    /// <summary>The reply would also name each member for which the query has waited in vain.</summary>
+    private static Task QueryWaitsOnlyForItsHandlerAsync(Shop from, Shop to) =>
+        from.UntilNamesAsync($"query stock-of-{to.Name}", [to]);
+
+    private static async Task EachGivesUpItsKeysWhileItDrainsAsync(List<Shop> shops)
+    {
+        foreach (var draining in shops)
+        {
+            await draining.AskAsync("draining true");
+            await Task.WhenAll(
+                shops.Select(shop => shop.UntilNamesAsync("owners", shops.Except([draining])))
+            );
+            await draining.AskAsync("draining false");
+            await Task.WhenAll(shops.Select(shop => shop.UntilNamesAsync("owners", shops)));
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Swim.Host.Tests;
 
-/// <summary>The text of the tag <c>swim:offer</c>. The previous release adds the words <c>joint</c> and <c>udp</c>, and does not read them.</summary>
+/// <summary>The text of the tag <c>swim:offer</c>, as the previous release writes and reads it.</summary>
 public sealed class OfferBytesTests
 {
     [Theory]
@@ -19,6 +19,23 @@ public sealed class OfferBytesTests
 
         Assert.Equal(tag, offer.ToTag());
         Assert.Equivalent(offer, MemberOffer.Parse(tag), strict: true);
-        Assert.Equivalent(offer, MemberOffer.Parse($"{tag} joint udp"), strict: true);
+        Assert.Equivalent(offer, MemberOffer.Parse($"{tag} unknown words"), strict: true);
+    }
+
+    [Fact]
+    public void An_offer_names_the_query_handlers_of_its_member()
+    {
+        const string Tag = "v1 query=in%20stock query=version";
+        var offer = new MemberOffer(
+            new HashSet<string>(),
+            new Dictionary<string, uint>(),
+            new HashSet<string>()
+        )
+        {
+            Queries = new HashSet<string> { "version", "in stock" },
+        };
+
+        Assert.Equal(Tag, offer.ToTag());
+        Assert.Equivalent(offer, MemberOffer.Parse(Tag), strict: true);
     }
 }

@@ -62,6 +62,21 @@ public sealed class SegmentBytesTests
             """
         );
 
+    [Theory]
+    [InlineData("7ec9445c 81 818283848586878a f1f2f3f4f5f6f7fa", true)]
+    [InlineData("9eaf81bc 81 818283848586878b f1f2f3f4f5f6f7fb", false)]
+    public void A_stream_has_an_even_id_and_token_and_a_channel_has_odd_ones(string head, bool isOfStream)
+    {
+        var packet = GoldenBytes.Parse(
+            $"5357 02 {head} 0000000000000000 0000000000000000 04 0a000001 1f0a 0006474846204000"
+        );
+
+        var read = Assert.NotNull(ChannelSegment.Read(packet));
+
+        Assert.Equal((isOfStream, true), (read.IsOfStream, read.HasFittingToken));
+        Assert.Equal(packet, read.ToPacket());
+    }
+
     /// <summary>The release refuses a larger segment, and sends segments of this size.</summary>
     [Fact]
     public void The_largest_segment_has_1100_bytes()

@@ -73,6 +73,7 @@ internal sealed partial class ShopService(IConfiguration settings)
         AddWorkersAndLimits(swim);
         AddWatchesAndMarks(swim);
         AddOwnCache(swim);
+        AddQueriesAndDraining(swim);
 
         _app = builder.Build();
         MapWeb(_app);

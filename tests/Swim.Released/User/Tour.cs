@@ -28,6 +28,7 @@ internal static class Tour
     public static async Task<int> RunAsync()
     {
         ByHand.Run();
+        TypeTour.Run();
 
         foreach (var part in Parts)
         {

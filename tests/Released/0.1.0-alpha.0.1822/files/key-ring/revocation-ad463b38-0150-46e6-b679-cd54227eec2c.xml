@@ -1,0 +1,1 @@
+<revocation version="1"><revocationDate>2027-01-10T07:52:25.1933238Z</revocationDate><key id="ad463b38-0150-46e6-b679-cd54227eec2c" /><reason>It has leaked.</reason></revocation>
