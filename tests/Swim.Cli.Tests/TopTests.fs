@@ -20,7 +20,7 @@ let private message (second: int) (pings: int) (rest: string) =
                 "identity": "10.0.0.1:7946#1", "endpoint": "10.0.0.1:7946", "connection": "active",
                 "localHealth": 1, "isImpaired": true, "boundTo": "", "generation": 1, "incarnation": 0, "hasLeft": false,
                 "alive": 3, "suspect": 0, "down": 1, "left": 0, "updatesBacklog": 0, "customBroadcastBacklog": 0,
-                "allowsControl": false, "hints": [], "lastTroubleAt": null, "hintsAboutOthers": [],
+                "allowsControl": false, "hints": [], "lastTroubleAt": null, "hintsAboutOthers": [], "startedAt": null,
                 "statistics": {
                   "packetsReceived": 0, "bytesReceived": 0, "packetsSent": 0, "bytesSent": 0,
                   "probesAnswered": 0, "probesAnsweredIndirectly": 0,

@@ -19,7 +19,7 @@ internal enum AdmissionMark
 /// <param name="HasOwnership">Whether the member has an ownership, and so handles the keys that it owns.</param>
 /// <param name="Mark">Whether the member waits for admission.</param>
 /// <param name="HasNoQueryHandler">Whether the member answers only the queries of Swim itself (R17.3).</param>
-/// <param name="SkipsDrainingOwners">Whether the member's ownership maps leave out draining members, which those of the previous release do not.</param>
+/// <param name="SkipsDrainingOwners">Whether the member's ownership maps leave out draining members. The previous release leaves them out only if all owners say so.</param>
 internal sealed record MemberTraits(
     bool LosesKeys = false,
     ulong RankedAs = 0,

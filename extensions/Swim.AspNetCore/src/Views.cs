@@ -77,7 +77,7 @@ internal sealed record StatusView(
     IReadOnlyList<HintView> Hints,
     DateTime? LastTroubleAt,
     IReadOnlyList<HintView> HintsAboutOthers,
-    DateTime? StartedAt = null
+    DateTime? StartedAt
 );
 
 /// <summary>The figures of the member since it started.</summary>

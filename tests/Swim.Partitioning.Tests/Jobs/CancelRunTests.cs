@@ -31,7 +31,7 @@ public sealed class CancelRunTests
         Assert.Equal("""{"refusal":"No.","run":null}""", JsonSerializer.Serialize(reply, type));
         Assert.Equal(
             reply,
-            JsonSerializer.Deserialize("""{"refusal":"No.","run":null,"acknowledgesCancel":true}""", type)
+            JsonSerializer.Deserialize("""{"refusal":"No.","run":null,"unknown":true}""", type)
         );
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -99,24 +100,21 @@ public sealed class RunEndTests
     {
         await using var node = TestService.StartNode();
 
-        await node.SetStateAsync("job/report", mark, Deadline.Token);
+        await node.GetContext()
+            .SetStateAsync(RunMark.KeyOf("report"), Encoding.UTF8.GetBytes(mark))
+            .Within("the write ends");
 
         Assert.Equal(isRun, ClusterJob.LastRunOf(node, "report") is not null);
     }
 
-    [Theory]
-    [InlineData("paused")]
-    [InlineData("ran 2026-01-01T00:00:00Z")]
-    public async Task The_reserved_key_replaces_the_plain_key_as_the_last_run(string plain)
+    [Fact]
+    public async Task A_key_of_the_application_is_no_last_run()
     {
         await using var node = TestService.StartNode();
 
-        await node.SetStateAsync("job/report", plain, Deadline.Token);
-        await node.GetContext()
-            .SetStateAsync(RunMark.KeyOf("report"), "ran 2026-01-02T00:00:00Z"u8.ToArray())
-            .Within("the write ends");
+        await node.SetStateAsync("job/report", "ran 2026-01-01T00:00:00Z", Deadline.Token);
 
-        Assert.Equal(2, ClusterJob.LastRunOf(node, "report")?.Day);
+        Assert.Null(ClusterJob.LastRunOf(node, "report"));
     }
 
     [Fact]

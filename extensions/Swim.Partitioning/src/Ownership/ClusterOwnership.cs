@@ -140,9 +140,7 @@ public sealed class ClusterOwnership : IOwnership, IAsyncDisposable
         ChosenMember[] members,
         SwimSnapshot<NodeIdentity> snapshot
     ) =>
-        members.All(member => snapshot.GetMetadata(member.Identity).Traits is { SkipsDrainingOwners: true })
-        && Array.FindAll(members, member => !snapshot.GetMetadata(member.Identity).IsDraining)
-            is [_, ..] staying
+        Array.FindAll(members, member => !snapshot.GetMetadata(member.Identity).IsDraining) is [_, ..] staying
             ? staying
             : members;
 

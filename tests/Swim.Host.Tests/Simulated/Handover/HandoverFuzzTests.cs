@@ -29,35 +29,6 @@ public sealed class HandoverFuzzTests
         Assert.Equal(64, member.Member.Snapshot.Members.Count);
     }
 
-    /// <summary>The previous release asks for parts of a value in that form, and takes any reply as a sign that the value does not exist.</summary>
-    [Fact]
-    public void R17_8_a_request_to_store_an_answer_gets_no_reply()
-    {
-        var cluster = new VirtualCluster();
-        var (member, stranger) = (cluster.Start(), cluster.Start());
-        SharedItem<NodeIdentity> answer = new(
-            SharedItemKind.Answer,
-            "swim:blank",
-            stranger.Identity,
-            1,
-            1,
-            new byte[1]
-        );
-        List<VirtualMachine> senders = [];
-        cluster.Tap = (from, _, _) => senders.Add(from);
-
-        stranger.Do(() =>
-            stranger.Parts.Handovers.Sender.Send(
-                member.Identity,
-                1,
-                new(HandoverKind.Store) { Items = [answer] }
-            )
-        );
-        cluster.Run(1);
-
-        Assert.Equal([stranger], senders);
-    }
-
     private static void Play(int randomSeed)
     {
         var cluster = new VirtualCluster(randomSeed) { ChecksSteps = true };

@@ -20,12 +20,6 @@ internal sealed class HandoverAnswers(
 
     public void Answer(Packet<NodeIdentity> packet, HandoverNote request, ISwimRuntime<NodeIdentity> route)
     {
-        // An answer cannot be stored, and a confirmation would tell the sender that it has been dealt with.
-        if (request.Kind == HandoverKind.Store && packet.Items is [_, { Kind: SharedItemKind.Answer }, ..])
-        {
-            return;
-        }
-
         ApplyRecords(packet.Updates);
 
         if (request.Kind == HandoverKind.Store)

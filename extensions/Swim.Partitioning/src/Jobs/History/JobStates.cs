@@ -7,13 +7,7 @@ internal static class JobStates
 
     public static string KeyOf(string kind, string job) => PrefixOf(kind) + JobIdentity.HashOf(job);
 
-    /// <summary>
-    /// Returns a state of a job, which is empty if there is none. A state outlives rolling upgrades, so a job that has not run for long may still have its
-    /// state under the plain key of an early release. That value counts until the job writes its own key. Otherwise the job would repeat or miss a run.
-    /// </summary>
+    /// <summary>Returns a state of a job, which is empty if there is none.</summary>
     public static ReadOnlyMemory<byte> Read(SwimSnapshot<NodeIdentity> snapshot, string kind, string job) =>
-        snapshot.TryGetState(KeyOf(kind, job), out var bytes)
-        || snapshot.TryGetState($"{kind}/{job}", out bytes)
-            ? bytes
-            : default;
+        snapshot.TryGetState(KeyOf(kind, job), out var bytes) ? bytes : default;
 }
