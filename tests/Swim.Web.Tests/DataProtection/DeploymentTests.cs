@@ -49,9 +49,8 @@ public sealed class DeploymentTests : IDisposable
     }
 
     [Theory]
-    [InlineData("name key")]
-    [InlineData("name key provider")]
     [InlineData("name key folder")]
+    [InlineData("name key environment")]
     [InlineData("environment folder")]
     [InlineData("environment key")]
     public async Task Another_deployment_gets_its_own_default_directory(string difference)
@@ -239,6 +238,8 @@ public sealed class DeploymentTests : IDisposable
     [InlineData("name folder", false)]
     [InlineData("key folder", false)]
     [InlineData("key folder provider", false)]
+    [InlineData("name key", false)]
+    [InlineData("name key provider", false)]
     [InlineData("name key", true)]
     public async Task After_two_changes_at_once_startup_asks_and_the_logins_survive(
         string change,
@@ -255,15 +256,25 @@ public sealed class DeploymentTests : IDisposable
         Assert.Equal("ann", await UserAtAsync(Deployed(change, hasDirectory), login));
     }
 
-    [Fact]
-    public async Task A_chosen_name_keeps_its_logins_through_two_changes_at_once()
+    [Theory]
+    [InlineData("key folder")]
+    [InlineData("name key")]
+    public async Task A_chosen_name_keeps_its_logins_through_two_changes_at_once(string change)
     {
         var login = await LogInAsync(Named(Deployed("", hasDirectory: false), "shop"));
 
-        Assert.Equal(
-            "ann",
-            await UserAtAsync(Named(Deployed("key folder", hasDirectory: false), "shop"), login)
-        );
+        Assert.Equal("ann", await UserAtAsync(Named(Deployed(change, hasDirectory: false), "shop"), login));
+    }
+
+    [Fact]
+    public async Task A_site_with_a_new_name_and_key_begins_with_new_keys_under_its_own_application_name()
+    {
+        var login = await LogInAsync(Deployed("", hasDirectory: false));
+
+        var second = Named(Deployed("name key", hasDirectory: false), "second");
+
+        Assert.Equal("anonymous", await UserAtAsync(second, login));
+        Assert.Equal("ann", await UserAtAsync(Deployed("", hasDirectory: false), login));
     }
 
     [Fact]

@@ -1,6 +1,3 @@
-using System.Xml.Linq;
-using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Swim.Web.DataProtection;
 
 namespace Swim.Web.Tests.DataProtection;
@@ -71,18 +68,4 @@ public sealed class DiskProtectionTests : IDisposable
                     new DefaultFolder(_folder[profile]) { Protection = new(machine, machine) }
                 ),
         };
-
-    /// <summary>Encrypts with a secret that only this object has.</summary>
-    private sealed class Machine : IXmlEncryptor, IXmlDecryptor
-    {
-        private readonly IDataProtector _secret = new EphemeralDataProtectionProvider().CreateProtector(
-            "disk"
-        );
-
-        public EncryptedXmlInfo Encrypt(XElement plaintextElement) =>
-            new(new XElement("value", _secret.Protect($"{plaintextElement}")), typeof(Machine));
-
-        public XElement Decrypt(XElement encryptedElement) =>
-            XElement.Parse(_secret.Unprotect(encryptedElement.Value));
-    }
 }

@@ -192,6 +192,49 @@ public sealed class FormerKeysTests : IDisposable
     }
 
     [Fact]
+    public async Task Imported_keys_are_kept_in_the_other_repository_when_all_instances_stop()
+    {
+        await using var before = await LoginSite.StartAsync(InProfile("old"));
+        var login = await before.LogInAsync("ann");
+        var named = At("new") with
+        {
+            Protection = keys =>
+                UseRepository(keys.SetApplicationName(_folder["old"] + Path.DirectorySeparatorChar)),
+        };
+        await using var importing = await LoginSite.StartAsync(
+            named with
+            {
+                Profile = _folder["profile"],
+                BeforeSwim = keys => keys.ImportDefaultKeysToSwim(),
+            }
+        );
+        Assert.Equal("ann", await importing.UserOfAsync(login));
+        await importing.DisposeAsync();
+
+        await using var restarted = await LoginSite.StartAsync(named);
+
+        Assert.Equal("ann", await restarted.UserOfAsync(login));
+    }
+
+    [Fact]
+    public async Task An_import_does_not_retire_the_keys_of_a_default_folder_that_is_the_other_repository()
+    {
+        await using var before = await LoginSite.StartAsync(InProfile("old"));
+        await before.LogInAsync("ann");
+
+        await using var both = await LoginSite.StartAsync(
+            InProfile("old") with
+            {
+                UsesSwim = true,
+                Profile = _folder["profile"] + Path.DirectorySeparatorChar,
+                BeforeSwim = keys => keys.ImportDefaultKeysToSwim(),
+            }
+        );
+
+        Assert.Equal(before.KeyIds.Single(), new Guid(both.Protector.Protect([1]).AsSpan(4, 16)));
+    }
+
+    [Fact]
     public async Task While_the_repository_fails_no_key_is_made_and_a_hint_says_so()
     {
         await using var old = await LoginSite.StartAsync(Both with { UsesSwim = false });

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using Microsoft.AspNetCore.DataProtection.Internal;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.Extensions.Logging;
@@ -14,11 +15,13 @@ namespace Swim.Web.DataProtection;
 /// <param name="store">Gets the copies.</param>
 /// <param name="formerName">The name that the application had without Swim; null if the name has not changed.</param>
 /// <param name="encryptor">What protects the application's keys, if anything does.</param>
+/// <param name="activator">Creates the decryptors that the keys name.</param>
 /// <param name="logger">The log of the key ring.</param>
 internal sealed class DefaultKeys(
     KeyRingStore store,
     string? formerName,
     IXmlEncryptor? encryptor,
+    IActivator activator,
     ILogger logger
 )
 {
@@ -86,7 +89,7 @@ internal sealed class DefaultKeys(
 
     private void Import(List<KeyRingEntry> keys, string place)
     {
-        var copies = keys.Select(Copy).OfType<KeyRingEntry>().ToList();
+        var copies = keys.Select(key => Copy(key, place)).OfType<KeyRingEntry>().ToList();
 
         if (copies.Count > 0)
         {
@@ -95,9 +98,26 @@ internal sealed class DefaultKeys(
         }
     }
 
-    private KeyRingEntry? Copy(KeyRingEntry key)
+    /// <summary>
+    /// Returns the key in a form that all instances can read. On Windows, ASP.NET Core has encrypted it for this machine. The result is null if this machine
+    /// cannot decrypt the key, because such a copy would take the place of the readable copy from another instance.
+    /// </summary>
+    private KeyRingEntry? Copy(KeyRingEntry key, string place)
     {
         var element = key.ToElement();
+
+        try
+        {
+            KeyElements.Decrypt(element, DecryptorOf);
+        }
+        catch (Exception exception)
+        {
+            var reason =
+                $"This machine cannot decrypt the key {key.KeyId} ({KeyRingStore.ReasonOf(exception)}).";
+            KeyRingLog.DefaultKeysUnread(logger, place, reason);
+            return null;
+        }
+
         element.SetAttributeValue(KeyRingEntry.FormerNameAttribute, formerName);
         KeyElements.Retire(element);
 
@@ -108,6 +128,12 @@ internal sealed class DefaultKeys(
 
         return KeyRingEntry.From(element);
     }
+
+    // A certificate works on each machine that has it, and the key may belong to another program. So such a key stays encrypted.
+    private IXmlDecryptor? DecryptorOf(string type) =>
+        type.StartsWith($"{typeof(EncryptedXmlDecryptor).FullName},", StringComparison.Ordinal)
+            ? null
+            : (IXmlDecryptor)activator.CreateInstance(typeof(IXmlDecryptor), type);
 }
 
 /// <summary>A marker that is in the container if the application has called <c>ImportDefaultKeysToSwim</c>.</summary>

@@ -102,15 +102,15 @@ internal sealed record Deployment(
         };
     }
 
-    /// <summary>Says whose a directory is. Two sites of one program often differ only in their folder and in their name or their key.</summary>
+    /// <summary>Says whose a directory is. Two changes among the folder, the name and the key may be a second site, or the same site with new settings.</summary>
     public Owner OwnerOf(NewParts? parts) =>
         parts switch
         {
             null => Owner.None,
             { } some when some.HasFlag(NewParts.Cluster) => Owner.Unclear,
             _ when BitOperations.PopCount((uint)parts) <= 1 => Owner.Same,
-            (NewParts.Folder | NewParts.Name) or (NewParts.Folder | NewParts.Key) => Owner.Unclear,
-            NewParts.Name | NewParts.Key when MayShare => Owner.Unclear,
+            { } some when BitOperations.PopCount((uint)some) == 2 && !some.HasFlag(NewParts.Environment) =>
+                Owner.Unclear,
             _ => Owner.Other,
         };
 

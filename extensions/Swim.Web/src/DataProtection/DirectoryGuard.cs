@@ -37,8 +37,8 @@ internal sealed class DirectoryGuard(
         Note?.FindOwner() is Owner.Other or Owner.Unclear && IsChecked
             ? $"""
                 {ProductionCheck.LoginName.Id}: Another deployment {Risk}
-                One of the two needs its own directory, or its own name from AddDataProtection().SetApplicationName. That one loses what it has protected so far.
-                Only if the other deployment is an earlier set-up of this one, whose logins should stay valid, delete {Note.FullName}.
+                If this is another site, or should begin with new keys, give it its own name with AddDataProtection().SetApplicationName, or its own directory. It then cannot read what those keys have protected.
+                If this is the same site with new settings, such as a new ClusterName and key, keep its logins and protected data: delete {Note.FullName}.
                 """
             : null;
 
@@ -142,7 +142,7 @@ internal sealed class DirectoryGuard(
                 stranger.Folder
             )} is no member of this cluster, and {Risk}
             If it is another site, give one of the two its own name with AddDataProtection().SetApplicationName. That one loses what it has protected so far.
-            If it is an instance of this site, give both the same Seeds. If it is the previous release of a single instance, stop it, and delete {Note!.FullName}.
+            If it is an instance of this site, give both the same seeds. If it is the previous release of a single instance, stop it, and delete {Note!.FullName}.
             """.ReplaceLineEndings();
 
     /// <summary>Records this deployment as the owner, and keeps that record current while the cluster changes its keys.</summary>

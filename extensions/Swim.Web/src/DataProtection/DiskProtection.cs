@@ -33,7 +33,7 @@ internal sealed class DiskProtection(IXmlEncryptor encryptor, IXmlDecryptor decr
     {
         try
         {
-            KeyElements.Decrypt(key, decryptor);
+            KeyElements.Decrypt(key, _ => decryptor);
             key.SetAttributeValue(Mark, null);
             return KeyRingEntry.From(key);
         }

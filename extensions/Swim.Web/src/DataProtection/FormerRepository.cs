@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.DataProtection.Repositories;
 namespace Swim.Web.DataProtection;
 
 /// <summary>
-/// Synchronizes the key ring with a second repository that the application has set, such as Redis, while instances without Swim still use that
-/// repository.
+/// Synchronizes the key ring with a second repository that the application has set, such as a database. That repository keeps the keys of instances
+/// without a disk, or serves instances without Swim during a migration.
 /// <para>
 /// Data Protection fails on a key that is stored twice, and a list in Redis does not prevent duplicates. So a new key is stored in the repository
 /// before it enters the ring, and only the instance that <see cref="KeyMirror"/> chooses writes the other keys.
@@ -170,6 +170,6 @@ internal sealed class FormerRepository(
     private void Report(Exception exception) =>
         problems.Report(
             Subject,
-            $"The Data Protection keys cannot be exchanged with {Name}, so instances with and without Swim may not accept each other's logins. {KeyRingStore.ReasonOf(exception)}"
+            $"The Data Protection keys cannot be exchanged with {Name}, so no new key can be made, and an instance that has only that repository may not accept all logins. {KeyRingStore.ReasonOf(exception)}"
         );
 }

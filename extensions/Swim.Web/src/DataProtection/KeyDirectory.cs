@@ -200,6 +200,9 @@ internal sealed class KeyDirectory(DirectoryInfo directory, ILogger logger, Disk
             using (var stream = new FileStream(temporary, options))
             {
                 stream.Write(Encoding.UTF8.GetBytes(text));
+
+                // Otherwise a power cut can leave an empty file under the final name, which would also prevent the next start.
+                stream.Flush(flushToDisk: true);
             }
 
             File.Move(temporary, Path.Combine(FullName, name), replaces);

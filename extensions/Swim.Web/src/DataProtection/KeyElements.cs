@@ -36,11 +36,16 @@ internal static class KeyElements
         }
     }
 
-    public static void Decrypt(XElement key, IXmlDecryptor decryptor)
+    /// <param name="key">The key, whose secrets are replaced.</param>
+    /// <param name="decryptorOf">Returns the decryptor with the given type name, or null to leave that secret encrypted.</param>
+    public static void Decrypt(XElement key, Func<string, IXmlDecryptor?> decryptorOf)
     {
         foreach (var secret in key.Descendants(Schema + "encryptedSecret").ToList())
         {
-            secret.ReplaceWith(secret.Elements().Select(decryptor.Decrypt).ToList());
+            if (decryptorOf($"{secret.Attribute("decryptorType")?.Value}") is { } decryptor)
+            {
+                secret.ReplaceWith(secret.Elements().Select(decryptor.Decrypt).ToList());
+            }
         }
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.DataProtection.Internal;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
@@ -25,7 +26,10 @@ internal sealed class KeyRingParts
         _logger = _member.CreateLogger(loggers.CreateLogger(KeyRingService.LogCategory));
         Names = ApplicationNames.Of(services);
         _deployment = new(() => Deployment.Of(services, cluster, Names));
-        Problems = new KeyRingProblems(_member.SetHint, _logger);
+        Problems = new KeyRingProblems(
+            (kind, subject, text) => _member.SetHint(kind, subject, text),
+            _logger
+        );
         Store = new KeyRingStore(Problems);
 
         // A test host neither reads the keys of production nor adds its own to them.
@@ -72,7 +76,7 @@ internal sealed class KeyRingParts
 
         if (former is null)
         {
-            UseDefaultFolder(options.XmlEncryptor);
+            UseDefaultFolder();
         }
         else
         {
@@ -80,15 +84,15 @@ internal sealed class KeyRingParts
             Mirror = KeyMirror.Attach(_member, Names.Own, Store.Replica, Store.Former);
         }
 
+        ImportDefaultKeys(former, options.XmlEncryptor);
         Checks.Begin(options.XmlEncryptor);
     }
 
-    private void UseDefaultFolder(IXmlEncryptor? encryptor)
+    private void UseDefaultFolder()
     {
-        var folder = _services.GetRequiredService<DefaultFolder>();
-
         if (Store.DirectoryName is null)
         {
+            var folder = _services.GetRequiredService<DefaultFolder>();
             Open(folder.DirectoryOf(_deployment.Value), folder.Protection);
         }
 
@@ -96,12 +100,36 @@ internal sealed class KeyRingParts
         {
             KeyRingLog.NoDirectory(_logger);
         }
+    }
 
-        var provided = _services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting];
-        new DefaultKeys(Store, Names.IsChosen ? null : Names.ContentRoot, encryptor, _logger).Import(
-            string.IsNullOrEmpty(provided) ? folder.FullName : provided,
-            isRequested: _services.GetService<DefaultKeysRequest>() is not null
-        );
+    private void ImportDefaultKeys(IXmlRepository? former, IXmlEncryptor? encryptor)
+    {
+        var isRequested = _services.GetService<DefaultKeysRequest>() is not null;
+
+        // An application with a repository of its own has probably never used the default keys, so it is not told of them.
+        if (former is not null && !isRequested)
+        {
+            return;
+        }
+
+        var directory = _services.GetService<IConfiguration>()?[DefaultKeys.ReadOnlySetting]
+            is { Length: > 0 } provided
+            ? provided
+            : _services.GetRequiredService<DefaultFolder>().FullName;
+
+        // Instances without Swim still protect data with the keys of that repository, so the ring must not get retired copies of them.
+        if (
+            former is FileSystemXmlRepository shared
+            && directory is not null
+            && Path.GetRelativePath(directory, shared.Directory.FullName) == "."
+        )
+        {
+            return;
+        }
+
+        var formerName = Names.IsChosen ? null : Names.ContentRoot;
+        var activator = _services.GetRequiredService<IActivator>();
+        new DefaultKeys(Store, formerName, encryptor, activator, _logger).Import(directory, isRequested);
     }
 
     private void Open(DirectoryInfo? directory, DiskProtection? protection = null)

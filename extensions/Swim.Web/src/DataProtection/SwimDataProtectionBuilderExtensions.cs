@@ -17,8 +17,8 @@ public static class SwimDataProtectionBuilderExtensions
     /// <remarks>
     /// Instances belong together if they have the same name in <c>SetApplicationName</c>, which defaults to the application name of the host.
     /// This method adds the member as <c>AddSwim</c> does. The host refuses to start unless the cluster encrypts its traffic or the member
-    /// is on loopback. If the application also calls another <c>PersistKeysTo</c> method, that repository is read and written too, so that
-    /// instances with and without Swim can run side by side. To read what the application has protected without Swim, call
+    /// is on loopback. If the application also calls another <c>PersistKeysTo</c> method, that repository is read and written too. So a database
+    /// can keep the keys of instances without a disk, and instances with and without Swim can run side by side. To read what the application has protected without Swim, call
     /// <see cref="ImportDefaultKeysToSwim"/>.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddDataProtection</c> returned.</param>
@@ -65,7 +65,7 @@ public static class SwimDataProtectionBuilderExtensions
     /// </summary>
     /// <remarks>
     /// All programs of a user share that folder. The application then accepts the logins of each one that has the same application name, such
-    /// as a staging copy. It has no effect without <c>PersistKeysToSwim</c>, or beside another <c>PersistKeysTo</c> method.
+    /// as a staging copy. It has no effect without <c>PersistKeysToSwim</c>.
     /// </remarks>
     /// <param name="builder">The builder that <c>AddDataProtection</c> returned.</param>
     /// <returns>The builder.</returns>

@@ -108,7 +108,10 @@ internal sealed class VirtualKeyRing
         Process = process;
         var member = process.Context;
         var logger = member.CreateLogger(process.Log);
-        var problems = new KeyRingProblems(member.SetHint, logger);
+        var problems = new KeyRingProblems(
+            (kind, subject, text) => member.SetHint(kind, subject, text),
+            logger
+        );
         Store = new KeyRingStore(problems);
 
         if (directory is not null)
