@@ -131,7 +131,11 @@ internal interface IMemberContext
     void AddCapability(string name);
 
     /// <summary>Gives a hint, or withdraws it if the text is null. It does nothing before the start.</summary>
-    void SetHint(SwimHintKind kind, string subject, string? text);
+    /// <param name="kind">The kind of the hint.</param>
+    /// <param name="subject">Tells the hints of one kind apart.</param>
+    /// <param name="text">The text of the hint, or null.</param>
+    /// <param name="mayBeNormal">Whether the trouble may end by itself, so that only a later call without this flag logs the hint.</param>
+    void SetHint(SwimHintKind kind, string subject, string? text, bool mayBeNormal = false);
 
     /// <summary>Sets a state, whose key may be reserved.</summary>
     Task SetStateAsync(string key, ReadOnlyMemory<byte> value);

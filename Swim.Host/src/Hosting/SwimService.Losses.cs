@@ -58,7 +58,7 @@ internal sealed partial class SwimService
         }
 
         var cause = _started.Task.IsCompletedSuccessfully
-            ? $"This member has not joined the cluster at its seeds. {Context.View.Permit.Obstacle ?? "Check its Seeds, Keys and ClusterName, or raise LeaveTimeout."}"
+            ? $"This member has not joined the cluster at its seeds. {Context.View.Permit.Obstacle ?? "Set JoinTimeout, so that the start waits for the join. If that fails too, check the seeds, Keys and ClusterName."}"
             : "The host was never started. Call StartAsync before the work, and StopAsync after it.";
         return $"{string.Join(' ', losses)} {cause}";
     }

@@ -6,6 +6,9 @@ namespace Swim.Host;
 /// </summary>
 internal readonly record struct Permit
 {
+    /// <summary>How long a wait for other instances counts as normal. Until then the log only informs of the wait, because it usually ends by itself.</summary>
+    public static readonly TimeSpan NormalWait = TimeSpan.FromMinutes(1);
+
     /// <summary>The level from which the rights follow. The health check and the messenger read it from the member's <see cref="Life"/>.</summary>
     public Admission Admission { get; init; }
 
@@ -20,7 +23,7 @@ internal readonly record struct Permit
     /// <summary>Whether the member would hear of the removals of all other instances, as far as it knows.</summary>
     public bool MayTrustCache { get; init; }
 
-    /// <summary>What the member waits for, and each way on; null if it is admitted, or if its wait is still normal.</summary>
+    /// <summary>What the member waits for; null if it is admitted, or if only time is missing.</summary>
     public string? Obstacle { get; init; }
 
     /// <summary>Why the member's own settings keep it from all its seeds; null if no such reason is known. Jobs and workers then wait.</summary>

@@ -95,11 +95,7 @@ internal sealed class AssembledMember
         ]);
         var form = Member.Guard.Credentials.Sending is null ? "plain" : "encrypted";
         Log.Started(Member.Logger, identity, options.ClusterName, world.Local, form);
-        Diagnosis.Joining.Begin(
-            hasSeeds: Joiner is null ? false
-            : Member.Seeds.IsUnanswered ? true
-            : null
-        );
+        Diagnosis.Joining.Begin();
     }
 
     public HostedMember Member { get; }

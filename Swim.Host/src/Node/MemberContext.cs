@@ -300,8 +300,8 @@ internal sealed class MemberContext : IMemberContext
 
     public void AddCapability(string name) => Messenger.AddReservedCapability(name);
 
-    public void SetHint(SwimHintKind kind, string subject, string? text) =>
-        _member?.SetHint(kind, subject, text);
+    public void SetHint(SwimHintKind kind, string subject, string? text, bool mayBeNormal = false) =>
+        _member?.SetHint(kind, subject, text, mayBeNormal);
 
     public Task SetStateAsync(string key, ReadOnlyMemory<byte> value) =>
         Request(member => member.SetStateAsync(key, value));

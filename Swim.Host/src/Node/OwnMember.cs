@@ -50,8 +50,8 @@ internal sealed class OwnMember(AssembledMember parts, Action<Action> post, ISer
 
     public void NoteUnrenewed(NodeIdentity[] addresses) => post(() => Member.Judge.Unrenewed = addresses);
 
-    public void SetHint(SwimHintKind kind, string subject, string? text) =>
-        parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow());
+    public void SetHint(SwimHintKind kind, string subject, string? text, bool mayBeNormal = false) =>
+        parts.Diagnosis.Hints.Set(kind, subject, text, Options.TimeProvider.GetUtcNow(), mayBeNormal);
 
     public Task SetStateAsync(string key, ReadOnlyMemory<byte> value) =>
         WriteAsync(() => Member.Writes.UpdateState(key, value));

@@ -394,6 +394,9 @@ public sealed partial record SwimNodeOptions
     /// <summary>Whether this is a service in Development that has the default address on loopback.</summary>
     internal bool HasDevelopmentBind { get; init; }
 
+    /// <summary>Whether the program has seeds in a database, which this member does not use because it <see cref="HasDevelopmentBind"/>.</summary>
+    internal bool IgnoresDatabaseSeeds { get; init; }
+
     /// <summary>R22.5: whether the member is meant to run by itself, because it is in Development and has neither an address nor seeds.</summary>
     internal bool IsStandalone => HasDevelopmentBind && Seeds.Count + SeedProviders.Count == 0;
 

@@ -137,8 +137,15 @@ internal static partial class Log
     [LoggerMessage(23, LogLevel.Error, "Asking the seeds failed; they are asked again later")]
     public static partial void JoinFailed(ILogger logger, Exception exception);
 
-    [LoggerMessage(24, LogLevel.Warning, "{Provider} failed to provide seeds; its earlier ones are kept")]
+    [LoggerMessage(
+        24,
+        LogLevel.Warning,
+        "The seeds cannot be read from {Provider}; its earlier ones are kept"
+    )]
     public static partial void SeedsUnavailable(ILogger logger, Exception exception, string provider);
+
+    [LoggerMessage(110, LogLevel.Information, "{Text}")]
+    public static partial void AwaitsRenewals(ILogger logger, string text);
 
     [LoggerMessage(
         25,
@@ -317,12 +324,15 @@ internal static partial class Log
     [LoggerMessage(
         85,
         LogLevel.Information,
-        "This member begins a new cluster, because it has met most of the seeds that may be running. Members: {Count}"
+        "This member begins a new cluster, because its seeds lead to no running cluster. Members so far: {Count}"
     )]
     public static partial void Founded(ILogger logger, int count);
 
     [LoggerMessage(102, LogLevel.Warning, "{Text}")]
     public static partial void NotAdmitted(ILogger logger, string text);
+
+    [LoggerMessage(109, LogLevel.Information, "{Text}")]
+    public static partial void NotAdmittedYet(ILogger logger, string text);
 
     [LoggerMessage(
         86,

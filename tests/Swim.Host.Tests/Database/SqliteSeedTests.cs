@@ -179,6 +179,20 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
     }
 
     [Fact]
+    public async Task The_wait_for_renewals_is_no_warning()
+    {
+        Execute(DocumentedTable());
+        Execute($"INSERT INTO {Table} VALUES ('swim', '127.0.0.1:1', '{Environment.MachineName}', 1)");
+        var log = new TestLog();
+        var host = await StartAsync(log: log);
+
+        await host.Cluster.WaitWhileJoiningAsync(Deadline.Token).Within("it begins a cluster");
+
+        await log.UntilAsync(110, 1, "the wait is logged");
+        Assert.Empty(log.Entries(TestLog.SeedsUnavailable).Concat(log.Entries(TestLog.Hint)));
+    }
+
+    [Fact]
     public async Task A_table_that_changes_the_cluster_name_is_a_failure_of_the_provider()
     {
         Execute(DocumentedTable());

@@ -10,7 +10,7 @@ namespace Swim.Host;
 /// or that may be incomplete after an outage.
 /// </para>
 /// </summary>
-internal sealed class DatabaseSeedProvider : ISeedProvider, IAsyncDisposable
+internal sealed class DatabaseSeedProvider : ISeedTable, IAsyncDisposable
 {
     // The interval at which a new address or a leave is checked for. It is also the first backoff after a failure, which then doubles.
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(500);
@@ -54,6 +54,10 @@ internal sealed class DatabaseSeedProvider : ISeedProvider, IAsyncDisposable
     }
 
     public event EventHandler? SeedsChanged;
+
+    public string Description => $"the table {_options.TableName} in the database";
+
+    public bool AwaitsRenewals => _last is Outcome.AwaitsRenewals;
 
     /// <summary>The name of this machine in the table.</summary>
     public string Machine { get; init; } = Environment.MachineName;

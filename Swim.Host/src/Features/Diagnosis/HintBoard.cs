@@ -16,7 +16,10 @@ internal sealed class HintBoard(HostedMember member) : Feature
 
     // By the address of the member that has the trouble; the default value stands for this one.
     private readonly Dictionary<(SwimHintKind Kind, NodeIdentity Address), Entry> _entries = [];
-    private readonly Dictionary<(SwimHintKind Kind, string Subject), SwimHint> _standing = [];
+    private readonly Dictionary<
+        (SwimHintKind Kind, string Subject),
+        (SwimHint Hint, string? Logged)
+    > _standing = [];
     private readonly int[] _counts = new int[Enum.GetValues<SwimHintKind>().Length];
     private long _nextStrangerAt;
 
@@ -26,7 +29,7 @@ internal sealed class HintBoard(HostedMember member) : Feature
         lock (_lock)
         {
             var noticed = _entries.Values.Select(entry => entry.Hint).OfType<SwimHint>();
-            return [.. noticed.Concat(_standing.Values).OrderBy(hint => hint.Since)];
+            return [.. noticed.Concat(_standing.Values.Select(one => one.Hint)).OrderBy(hint => hint.Since)];
         }
     }
 
@@ -39,24 +42,31 @@ internal sealed class HintBoard(HostedMember member) : Feature
         );
     }
 
-    /// <summary>Gives a hint about this member that stands until it is given again without a text.</summary>
-    public void Set(SwimHintKind kind, string subject, string? text, DateTimeOffset? now = null)
+    /// <summary>Gives a hint about this member that stands until it is given again without a text. If the trouble may be normal, a later call logs it.</summary>
+    public void Set(
+        SwimHintKind kind,
+        string subject,
+        string? text,
+        DateTimeOffset? now = null,
+        bool mayBeNormal = false
+    )
     {
-        SwimHint? before;
+        (SwimHint? Hint, string? Logged) before;
 
         lock (_lock)
         {
-            _standing.Remove((kind, subject), out before);
+            before = _standing.Remove((kind, subject), out var standing) ? standing : default;
 
             if (text is null)
             {
                 return;
             }
 
-            _standing[(kind, subject)] = Create(kind, default, text, before?.Since ?? now);
+            var hint = Create(kind, default, text, before.Hint?.Since ?? now);
+            _standing[(kind, subject)] = (hint, mayBeNormal ? null : text);
         }
 
-        if (before?.Text != text)
+        if (!mayBeNormal && before.Logged != text)
         {
             Write(kind, text);
         }

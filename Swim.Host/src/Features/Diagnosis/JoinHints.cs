@@ -27,16 +27,21 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
     private NodeIdentity? _firstRefuser;
     private bool _hasSeveralRefusers;
 
-    /// <summary>This member starts.</summary>
-    /// <param name="hasSeeds">Whether it has seeds; null if only a lookup or a provider can tell.</param>
-    public void Begin(bool? hasSeeds) =>
-        board.Set(
-            SwimHintKind.NoSeeds,
-            "",
-            hasSeeds == false
-                ? $"This member has no seeds to ask, so it begins a cluster of its own. Others can join it at {member.Identity.EndPoint}. To join a cluster, set Seeds to the address of one of its members."
-                : null
-        );
+    /// <summary>Says that this member begins a cluster, if it has no seeds. A member with seeds logs that when it founds one.</summary>
+    public void Begin()
+    {
+        if (!member.Seeds.HasSources)
+        {
+            var advice = member.Options.IgnoresDatabaseSeeds
+                ? "In Development, it uses the seeds and the witness in its database only if you set Bind."
+                : "To join a cluster, set Seeds to the address of one of its members.";
+            board.Set(
+                SwimHintKind.NoSeeds,
+                "",
+                $"This member has no seeds to ask, so it begins a cluster of its own. Others can join it at {member.Identity.EndPoint}. {advice}"
+            );
+        }
+    }
 
     /// <summary>This member knows no other, and asked these seeds.</summary>
     /// <param name="expectsOthers">Whether this member is the first instance, and the others may yet be starting.</param>
@@ -44,22 +49,20 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
     {
         _seeds = round.Seeds;
         _rounds++;
-        var hasSeeds = round.HasSeeds;
-
-        if (!member.Life.Now.HasEndedSearch && (hasSeeds || _rounds >= PatientRounds))
-        {
-            Begin(hasSeeds);
-        }
 
         if (
             _rounds - _refusedAt >= PatientRounds
             && WhyUnanswered(round.Unresolved, round.FailedProviders) is var (kind, text)
         )
         {
-            var mayBeNormal = expectsOthers && kind == SwimHintKind.NoAnswer && reach.OfAddress is null;
+            // A provider has its own entry in the log, which knows whether its failure is normal.
+            var lacksOnlyProvider = round is { Seeds: [], Unresolved: [] };
+            var mayBeNormal =
+                lacksOnlyProvider
+                || (expectsOthers && kind == SwimHintKind.NoAnswer && reach.OfAddress is null);
             Explain(kind, text, mayBeNormal);
         }
-        else if (!hasSeeds)
+        else if (!round.HasSeeds)
         {
             board.End(SwimHintKind.NoAnswer);
         }
@@ -116,7 +119,7 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
         }
 
         Refused(
-            $"The seed {source.EndPoint} belongs to a cluster with another name, and refuses this member. Set ClusterName to the name of that cluster, or correct Seeds."
+            $"The seed {source.EndPoint} belongs to a cluster with another name, and refuses this member. Set ClusterName to the name of that cluster, or correct the seeds."
         );
         return true;
     }
@@ -163,7 +166,7 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
     public void End()
     {
         _answer = null;
-        Begin(hasSeeds: null);
+        board.Set(SwimHintKind.NoSeeds, "", null);
         _seeds = [];
         _seenFrom = default;
         _firstRefuser = null;
@@ -222,7 +225,7 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
                 $"No seed can be asked, because these names cannot be resolved: {string.Join(", ", unresolved.Take(5))}. Correct Seeds, or the name server."
             ),
             [] when hasWaited && failedProviders.Length > 0 => NoAnswer(
-                $"No seed can be asked, because {failedProviders[0]} has failed. Log entry 24 has its error."
+                $"No seed can be asked, because {failedProviders[0]} gives none. Log entry 24 or 110 has the reason."
             ),
             [] => null,
             _ when reach.WhyOutOfReach(_seeds) is { } text => NoAnswer(text),

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Swim.Host;
 
 /// <summary>
@@ -243,7 +245,7 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
     }
 
     /// <summary>Returns null for a wait that ends by itself, because only time or a peer's decision is missing.</summary>
-    private string? ObstacleOf(Admission admission)
+    private AdmissionText? ObstacleOf(Admission admission)
     {
         var lists = new SeedSurvey(member, member.Clock.After(SeedCensus.Patience)).Count();
         var endsByItself =
@@ -261,19 +263,20 @@ internal sealed class Admitter(HostedMember member, SeedReach reach, OwnContact 
     private bool MayBeStarting(NodeIdentity seed) =>
         !member.IsActive(seed) && member.Judge.PortsOf(seed) == SeedPorts.Open;
 
-    private void Explain(string? obstacle)
+    private void Explain(AdmissionText? obstacle)
     {
-        if (obstacle == _obstacle)
+        if (obstacle?.Text == _obstacle)
         {
             return;
         }
 
         if (obstacle is not null)
         {
-            Log.NotAdmitted(member.Repeats, obstacle);
+            Action<ILogger, string> write = obstacle.NeedsOperator ? Log.NotAdmitted : Log.NotAdmittedYet;
+            write(member.Repeats, obstacle.Text);
         }
 
-        _obstacle = obstacle;
-        member.Notice(new Finding.Problem(SwimHintKind.NotAdmitted, "", obstacle));
+        _obstacle = obstacle?.Text;
+        member.Notice(new Finding.Problem(SwimHintKind.NotAdmitted, "", _obstacle));
     }
 }

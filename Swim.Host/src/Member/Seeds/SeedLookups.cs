@@ -119,7 +119,15 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
         member.Options.SeedProviders.Count > 0 || given.Any(member.Options.Seeds.Contains);
 
     /// <summary>The providers that have failed before they gave any seeds. A cluster may run at the seeds that they would give.</summary>
-    public string[] FailedProviders => [.. _failed.Select(provider => provider.GetType().Name)];
+    public string[] FailedProviders => [.. _failed.Select(NameOf)];
+
+    /// <summary>Whether a table of seeds is among the <see cref="FailedProviders"/>.</summary>
+    public bool HasFailedTable => _failed.Any(provider => provider is ISeedTable);
+
+    /// <summary>Whether all configured seeds come from a table.</summary>
+    public bool HasOnlyTables =>
+        member.Options is { Seeds.Count: 0, SeedProviders: { Count: > 0 } providers }
+        && providers.All(provider => provider is ISeedTable);
 
     /// <summary>Whether a name or a provider has failed, so that there may be further seeds.</summary>
     public bool HasFailed => _failed.Count > 0 || UnresolvedNames.Any();
@@ -211,6 +219,9 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
                     || (name.Latest.Unresolved is [] && !IsLocalView(seed))
         );
 
+    private static string NameOf(ISeedProvider provider) =>
+        (provider as ISeedTable)?.Description ?? provider.GetType().Name;
+
     private static bool IsLocalView(SeedAddress name) =>
         name.Host.StartsWith(LocalViewPrefix, StringComparison.OrdinalIgnoreCase);
 
@@ -268,9 +279,13 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
                 _failed.Remove(provider);
             }
 
-            if (fault is not null)
+            if (fault is not null && provider is ISeedTable { AwaitsRenewals: true })
             {
-                Log.SeedsUnavailable(member.Repeats, fault, provider.GetType().Name);
+                Log.AwaitsRenewals(member.Repeats, fault.Message);
+            }
+            else if (fault is not null)
+            {
+                Log.SeedsUnavailable(member.Repeats, fault, NameOf(provider));
             }
 
             if (changes != _changes)

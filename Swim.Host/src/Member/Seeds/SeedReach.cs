@@ -40,10 +40,10 @@ internal sealed class SeedReach(HostedMember member, IPEndPoint local) : Feature
         {
             [] => null,
             _ when !seeds.Any(member.Networks.Allows) =>
-                $"No seed is asked, because all ({NamesOf(seeds)}) are outside AllowedNetworks ({member.Networks}). Add their range, or correct Seeds.",
+                $"No seed is asked, because all ({NamesOf(seeds)}) are outside AllowedNetworks ({member.Networks}). Add their range, or correct the seeds.",
             _ when !seeds.Any(CanSendTo) => local.AddressFamily == AddressFamily.InterNetwork
-                ? $"The seeds have IPv6 addresses ({NamesOf(seeds)}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or name IPv4 addresses in Seeds."
-                : $"The seeds have IPv4 addresses ({NamesOf(seeds)}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or name IPv6 addresses in Seeds.",
+                ? $"The seeds have IPv6 addresses ({NamesOf(seeds)}), and this member listens at IPv4 only ({local}). Set Bind to an IPv6 address, such as [::]:7946, or give the seeds IPv4 addresses."
+                : $"The seeds have IPv4 addresses ({NamesOf(seeds)}), and this member listens at IPv6 only ({local}). Set Bind to an IPv4 address, or give the seeds IPv6 addresses.",
             _ when seeds.All(IsBeyondLoopback) && _rounds > 1 =>
                 $"No seed answers ({NamesOf(seeds)}), and {LoopbackAdvice}",
             _ => null,

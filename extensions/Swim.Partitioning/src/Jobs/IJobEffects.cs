@@ -25,8 +25,8 @@ internal interface IJobEffects
     /// <summary>Gives a hint about the job, or withdraws it if the text is null.</summary>
     void Hint(SwimHintKind kind, string? text);
 
-    /// <summary>Logs why the job waits. Unless the job is stuck, the entry is dropped if the reason changes soon.</summary>
-    void LogWait(string reason, bool isStuck);
+    /// <summary>Logs why the job waits. Unless it is an error, the entry is dropped if the reason changes soon.</summary>
+    void LogWait(string reason, bool isError);
 
     /// <summary>Reports that a reason for waiting no longer holds.</summary>
     void EndWait(string reason);

@@ -25,6 +25,9 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
     private AwakeTime _eventAt;
     private int _writes;
 
+    // An electorate that this member has made while it could not run the job, and that the log has not reported yet.
+    private Founding<NodeIdentity>? _unreported;
+
     // The scheduled time of the run that the member's stop has cancelled.
     private DateTimeOffset? _cancelledByStop;
 
@@ -223,7 +226,7 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
         Member.SetHint(kind, Job.Name, text);
     }
 
-    void IJobEffects.LogWait(string reason, bool isStuck) => Jobs.WaitLog.Add(Job, _logger, reason, isStuck);
+    void IJobEffects.LogWait(string reason, bool isError) => Jobs.WaitLog.Add(Job, _logger, reason, isError);
 
     void IJobEffects.EndWait(string reason) => Jobs.WaitLog.Withdraw(Job, reason);
 
@@ -298,6 +301,8 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
                 Jobs.WaitLog.Forget(Job);
             }
 
+            ReportFoundingOnceServing();
+
             Jobs.SpreadHint.Note(this, Turns.CouldSpread);
             DueAt = AwakeTime.Min(now + wait?.Ticks ?? AwakeTime.Never, _work.WithdrawIfStarved()).Ticks;
         }
@@ -352,7 +357,34 @@ internal sealed class JobRunner : LeasedExtension, IJobEffects
             (count, wait) => JobLog.KeepsCrashing(_logger, count, Job.Name, wait.TotalSeconds)
         );
 
+    /// <summary>Handles a new electorate. The method runs on any thread, under the lock of the lease's keeper.</summary>
     private void Founded(Founding<NodeIdentity> founding)
+    {
+        if (Member.View.Permit.MayServe)
+        {
+            Report(founding);
+        }
+        else
+        {
+            Effects.Post(() => _unreported = founding);
+        }
+    }
+
+    /// <summary>A member that waits for admission runs no job, so its electorate matters only if the member later runs the job under that lease.</summary>
+    private void ReportFoundingOnceServing()
+    {
+        if (_unreported is { } founding && View.Permit.MayServe)
+        {
+            _unreported = null;
+
+            if (Lease?.Status.Number is not null)
+            {
+                Report(founding);
+            }
+        }
+    }
+
+    private void Report(Founding<NodeIdentity> founding)
     {
         if (founding.Grounds.IsAlone)
         {

@@ -77,7 +77,7 @@ internal static class LeaseReasons
     private static LeaseStatus CutOffFrom(NodeIdentity[] running, SwimSnapshot<NodeIdentity> snapshot) =>
         new(
             null,
-            $"it may be running at {NamesOf(running, snapshot)}, which this member cannot reach. The witness shows that this is a partition, so it waits until that heals{SharedTableAdvice(running, snapshot)}",
+            $"it may be running at {NamesOf(running, snapshot)}, which this member cannot reach. The witness shows that it is no crash, so it waits for an answer{SharedTableAdvice(running, snapshot)}",
             IsStuck: true
         );
 
@@ -131,7 +131,7 @@ internal static class LeaseReasons
             { Times.MaxPartitionTime.Value: var ticks } =>
                 $"It continues without them after {SecondsOf(ticks)} s (MaxPartitionTime), or later if further members fall silent",
             { WaitsForEvidence: true } =>
-                $"It waits for an operator, unless they answer, or the seeds, their machines or a witness show for two minutes that they have ended{RemovalAdvice(silent, members.Snapshot)}",
+                $"It waits until they answer, or the seeds, their machines or a witness show for two minutes that they have ended{RemovalAdvice(silent, members.Snapshot)}",
             _ =>
                 $"It waits until they answer, or an operator removes them{RemovalAdvice(silent, members.Snapshot)}",
         };

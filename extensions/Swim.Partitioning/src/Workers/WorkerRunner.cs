@@ -119,13 +119,16 @@ internal sealed class WorkerRunner : LeasedExtension
             Effects.WakeAt(group.DueAt);
         }
 
-        var trouble = isWorking ? _hints.Update(View, obstacle, _reader, _groups) : null;
+        var trouble = isWorking
+            ? _hints.Update(View, obstacle, _reader, _groups, TimeSpan.FromTicks(Effects.AwakeNow.Ticks))
+            : null;
         _report = WorkerReport.Of(_world.Setup.PageName, _reader, _groups, trouble);
         _world.Metrics.Running = _report.Running;
 
         if (isWorking)
         {
             _shareLog.Update(_report);
+            Effects.WakeAt(_hints.DueAt is { } dueAt ? new AwakeTime(dueAt.Ticks) : AwakeTime.Never);
         }
 
         EndIfDone();

@@ -44,9 +44,9 @@ public sealed class HintTests
         var one = _cluster.Start(Defaults with { Seeds = [SeedAddress.Parse("all")] });
         _cluster.Names["all"] = [one.EndPoint];
         _cluster.Run(30);
-        AssertHint(one, SwimHintKind.NoSeeds, "no seeds to ask");
+        Assert.Empty(one.Hints);
         Assert.False(one.Member.Seeds.IsUnanswered);
-        Assert.Single(one.Process.Log.Entries(), entry => entry.Message.Contains("no seeds to ask"));
+        Assert.Single(one.Process.Log.Entries(), entry => entry.Message.Contains("begins a"));
     }
 
     [Theory]

@@ -36,9 +36,10 @@ public sealed class RelapseTests
     [Fact]
     public void A_member_that_is_alone_again_judges_its_seeds_anew()
     {
-        var one = _cluster.Start();
+        var stopped = _cluster.Add();
+        var one = _cluster.Start(null, stopped);
         var hints = one.Parts.Diagnosis.Joining;
-        var seed = NodeIdentity.Unknown(_cluster.Add().EndPoint);
+        var seed = NodeIdentity.Unknown(stopped.EndPoint);
         Ask(1);
         hints.HandleNotice(default, seed);
         Ask(4);

@@ -46,7 +46,7 @@ public sealed class FaultySourceTests
         var member = _cluster.Start(VirtualCluster.Defaults with { SeedProviders = [provider] });
         _cluster.Run(300);
         Assert.False(member.Parts.Permit.MayFoundLease);
-        Assert.Contains("ScriptedSeeds has failed", member.Hint(SwimHintKind.NoAnswer)?.Text);
+        Assert.Contains("ScriptedSeeds gives none", member.Hint(SwimHintKind.NoAnswer)?.Text);
         Assert.Equal(1, member.Logged(TestLog.SeedsUnavailable));
 
         provider.Seeds = [member.Seed];

@@ -66,7 +66,7 @@ public sealed class LoneReadinessTests
 
         _cluster.Within(5, () => only.Process.IsReady);
         _cluster.Run(60);
-        Assert.Equal([SwimHintKind.NoSeeds], only.Hints.Select(hint => hint.Kind));
+        Assert.Empty(only.Hints);
     }
 
     [Fact]

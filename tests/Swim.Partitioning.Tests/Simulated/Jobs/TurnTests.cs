@@ -44,13 +44,23 @@ public sealed class TurnTests
     }
 
     [Fact]
-    public void Each_lack_of_members_is_one_warning_and_its_hint_ends_with_the_job()
+    public void Each_lasting_lack_of_members_is_one_error_and_its_hint_ends_with_the_job()
     {
         var job = new VirtualJob(_cluster, new() { MinimumMembers = 3 });
         var all = _cluster.Form(3, prepare: one => one.Job = one.Number == 1 ? job : null);
         all[2].Stop();
+        _cluster.Run(59);
+        Assert.Contains(job.Log.Entries(5), entry => entry.Message.Contains("sees 2"));
+        Assert.Empty(job.Log.Entries(6));
+        _cluster.Run(3);
+        Assert.Single(job.Log.Entries(6));
+
+        all[2].Options = all[1].Options;
+        all[2].Start();
+        _cluster.Run(10);
+        all[2].Stop();
         _cluster.After(2, all[1].Stop);
-        _cluster.Run(4);
+        _cluster.Run(200);
         Assert.Equal(2, job.Log.Entries(6).Count);
         Assert.Contains("sees 1", all[0].Hint(SwimHintKind.JobWaits)!.Text);
         all[0].Process.Job!.End();

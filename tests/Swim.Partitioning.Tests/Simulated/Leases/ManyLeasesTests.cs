@@ -38,7 +38,7 @@ public sealed class ManyLeasesTests
         Assert.DoesNotContain(waits, text => text.Contains("passing") || text.Contains("Filter"));
 
         _cluster.Split(all[2]);
-        _cluster.Run(60);
+        _cluster.Run(60 + Permit.NormalWait.TotalSeconds);
 
         Assert.Contains("59 more jobs", Assert.Single(_jobs.SelectMany(job => job.Log.Entries(6))).Message);
     }

@@ -170,7 +170,7 @@ public sealed class AvailabilityTests : SeededService
 
         Assert.False(HasHolder);
         Assert.Equal(Microsoft.Extensions.Logging.LogLevel.Error, first.Level);
-        Assert.Matches($"waits for an operator.*run: swim remove \"{all[0].Identity}\"", first.Message);
+        Assert.Matches($"waits until they answer.*run: swim remove \"{all[0].Identity}\"", first.Message);
         all[1].Remove(all[0].Identity);
         Cluster.Within(10, () => HasHolder);
     }

@@ -120,8 +120,8 @@ public abstract class SeededService : LeasedCluster
         };
     }
 
-    /// <summary>Stands for the table of a database and for a file of seeds, which reach a member alike.</summary>
-    private sealed class Table : ISeedProvider
+    /// <summary>Stands for the table of seeds in a database.</summary>
+    private sealed class Table : ISeedTable
     {
         public event EventHandler? SeedsChanged
         {
@@ -131,6 +131,8 @@ public abstract class SeededService : LeasedCluster
 
         public IReadOnlyList<SeedAddress> Seeds { get; set; } = [];
         public bool IsDown { get; set; }
+        public string Description => "the table swim_seeds in the database";
+        public bool AwaitsRenewals => false;
 
         public ValueTask<IReadOnlyList<SeedAddress>> GetSeedsAsync(CancellationToken cancellationToken) =>
             IsDown ? throw new InvalidOperationException("The database is down.") : new(Seeds);

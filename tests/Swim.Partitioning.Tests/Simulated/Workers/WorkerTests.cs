@@ -71,6 +71,20 @@ public sealed class WorkerTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    public void A_wait_for_the_leases_is_a_warning_only_after_a_minute()
+    {
+        var all = _workers.Form(3);
+        _cluster.Split(all[0]);
+        _cluster.Within(40, () => all[0].Hint(SwimHintKind.WorkerTrouble) is not null);
+        _cluster.Run(59);
+        Assert.DoesNotContain(all[0].Process.Log.Entries(), entry => entry.Message.Contains("A worker"));
+
+        _cluster.Run(2);
+        Assert.Single(all[0].Process.Log.Entries(TestLog.Hint), entry => entry.Message.Contains("A worker"));
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
     public void A_survivor_runs_all_workers_after_the_longest_partition_and_says_so_once()
     {
         _workers.Options.MaxPartitionTime = TimeSpan.FromMinutes(2);

@@ -13,6 +13,7 @@ internal sealed class JobElection(
 )
 {
     private readonly MemberChoice _choice = new(options.FilterWithoutTag());
+    private readonly WaitTimer _wait = new();
     private Election? _election;
     private bool _hasNamesake;
 
@@ -24,8 +25,11 @@ internal sealed class JobElection(
     /// <summary>The number of members that may run the job.</summary>
     public int Candidates { get; private set; }
 
-    /// <summary>Whether the job may be running nowhere, and needs an operator or a repair of the network.</summary>
+    /// <summary>Whether the job may be running nowhere, and may need an operator or a repair of the network.</summary>
     public bool IsStuck { get; private set; }
+
+    /// <summary>When the log reports a job that is still stuck as an error; null if no such entry is pending.</summary>
+    public TimeSpan? ErrorAt => _wait.OverdueAt;
 
     /// <summary>The latest reason why the job does not run at this member.</summary>
     public string? Reason
@@ -81,19 +85,19 @@ internal sealed class JobElection(
         if (election is Election.None { Obstacle: var obstacle })
         {
             var reason = $"this member cannot tell the others that it has the job. {obstacle.TrimEnd('.')}";
-            Explain(reason, isStuck: true, isLogged: true);
+            Explain(view, reason, isStuck: true, isLogged: true);
         }
         else if (election is Election.Unseen { By: var other })
         {
             var reason =
                 $"it is left to {view.Snapshot.Describe(other)}, which cannot know that this member has it too";
-            Explain(reason, isStuck: false, isLogged: true);
+            Explain(view, reason, isStuck: false, isLogged: true);
         }
         else if (election is Election.Foreign { User: var user })
         {
             var reason =
                 $"{view.Snapshot.Describe(user)} has another job of this name, so this member changes to a lease of its own";
-            Explain(reason, isStuck: false, isLogged: false);
+            Explain(view, reason, isStuck: false, isLogged: false);
         }
 
         // Wait when the member to which the job was left is no longer active, because that member may still be ending a run.
@@ -165,6 +169,7 @@ internal sealed class JobElection(
             || (isMember && admission?.IsStuck == true)
             || (mayRun && lease?.IsStuck == true);
         Explain(
+            view,
             reason,
             isStuck,
             isLogged: !mayRun || (lease?.Number is null && lease != LeaseReasons.Asking)
@@ -193,16 +198,20 @@ internal sealed class JobElection(
         Lease?.AddJob();
     }
 
-    private void Explain(string reason, bool isStuck, bool isLogged)
+    private void Explain(JobView view, string reason, bool isStuck, bool isLogged)
     {
-        if (reason != Reason || isStuck != IsStuck)
+        var wasOverdue = _wait.IsOverdue;
+        var isNews = reason != Reason || isStuck != IsStuck;
+        _wait.Update(isStuck, view.Elapsed);
+
+        if (isNews)
         {
             effects.Hint(SwimHintKind.JobWaits, isStuck ? $"The job {job.Name} waits: {reason}." : null);
+        }
 
-            if (isStuck ? !IsStuck : isLogged)
-            {
-                effects.LogWait(reason, isStuck);
-            }
+        if (_wait.IsOverdue ? !wasOverdue : isNews && (isStuck || isLogged))
+        {
+            effects.LogWait(reason, isError: _wait.IsOverdue);
         }
 
         Reason = reason;

@@ -140,7 +140,17 @@ internal sealed class JobTurns
         var untilMove = IsHolder ? _spread?.UntilNextLook(view) : null;
         var untilWrite = _runs.Write(view.Elapsed, _isStopping);
         var untilReset = _effects.Crashes?.Step();
-        return new[] { wait, untilOverdue, untilIgnored, untilMove, untilWrite, untilReset }.Min();
+        var untilError = _election.ErrorAt > view.Elapsed ? _election.ErrorAt - view.Elapsed : null;
+        return new[]
+        {
+            wait,
+            untilOverdue,
+            untilIgnored,
+            untilMove,
+            untilWrite,
+            untilReset,
+            untilError,
+        }.Min();
     }
 
     /// <summary>Cancels the run and begins no further runs. One more step, after the last run has ended, tells the other members of that end.</summary>

@@ -17,13 +17,13 @@ internal sealed class WaitLog(TimeProvider clock)
     private readonly Dictionary<JobIdentity, Cause> _written = [];
 
     /// <summary>Adds a job to the entry for its reason.</summary>
-    public void Add(JobIdentity job, ILogger logger, string reason, bool isStuck)
+    public void Add(JobIdentity job, ILogger logger, string reason, bool isError)
     {
-        var cause = new Cause(reason, isStuck);
+        var cause = new Cause(reason, isError);
 
         lock (_lock)
         {
-            if (!isStuck && _written.GetValueOrDefault(job) == cause)
+            if (!isError && _written.GetValueOrDefault(job) == cause)
             {
                 return;
             }
@@ -45,7 +45,7 @@ internal sealed class WaitLog(TimeProvider clock)
     {
         lock (_lock)
         {
-            _entries.GetValueOrDefault(new Cause(reason, IsStuck: false))?.Jobs.Remove(job);
+            _entries.GetValueOrDefault(new Cause(reason, IsError: false))?.Jobs.Remove(job);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class WaitLog(TimeProvider clock)
             ? $"{cause.Reason}. The same holds for {jobs.Count - 1} more jobs, such as {others}"
             : cause.Reason;
 
-        Action<ILogger, string, string> write = cause.IsStuck ? JobLog.IsStuck : JobLog.Waits;
+        Action<ILogger, string, string> write = cause.IsError ? JobLog.IsStuck : JobLog.Waits;
 
         foreach (var (job, logger) in isShared ? jobs[..1] : jobs)
         {
@@ -88,7 +88,7 @@ internal sealed class WaitLog(TimeProvider clock)
         }
     }
 
-    private readonly record struct Cause(string Reason, bool IsStuck);
+    private readonly record struct Cause(string Reason, bool IsError);
 
     private sealed record Entry(ITimer Timer)
     {
