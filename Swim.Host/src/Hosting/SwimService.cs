@@ -306,8 +306,13 @@ internal sealed partial class SwimService(
     /// <summary>Adds what the container has for the member. Some of it, such as tags, is known only once the other services have started.</summary>
     private SwimNodeOptions Prepare(TagEditor? editor)
     {
-        var node = services.GetMemberSettings(name).Node;
+        var settings = services.GetMemberSettings(name);
+        var node = settings.Node;
         var seedProviders = Isolation is null ? services.GetKeyedServices<ISeedProvider>(name) : [];
+        var databases =
+            Isolation is null && settings.UsesDatabase
+                ? services.GetKeyedServices<DatabaseSeedProvider>(name)
+                : [];
         _seedsFile = Settings.SeedsFile is null ? null : new FileSeedProvider(Settings.SeedsFile);
         _tags = new LastingTags(
             services
@@ -316,7 +321,7 @@ internal sealed partial class SwimService(
                 .Concat(Settings.ServiceTags),
             editor
         );
-        var seeds = node.SeedProviders.Concat(seedProviders);
+        var seeds = node.SeedProviders.Concat(seedProviders).Concat(databases);
         var handlers = node.QueryHandlers.ToDictionary();
 
         foreach (var named in services.GetKeyedServices<NamedQueryHandler>(name))

@@ -157,11 +157,13 @@ public static class SwimServiceCollectionExtensions
         return new MemberSettings(
             provider.GetRequiredService<IOptionsMonitor<SwimOptions>>().Get(name),
             isIsolated ? null : provider.GetKeyedService<ISwimKeyProvider>(name),
-            !isIsolated
-                && services.Any(one =>
-                    one.ServiceType == typeof(ISeedProvider) && name.Equals(one.ServiceKey)
-                ),
+            Has<ISeedProvider>(),
+            Has<DatabaseSeedProvider>(),
             provider.IsDevelopment()
         );
+
+        bool Has<TService>() =>
+            !isIsolated
+            && services.Any(one => one.ServiceType == typeof(TService) && name.Equals(one.ServiceKey));
     }
 }

@@ -25,7 +25,12 @@ public sealed partial class SafeStartupTests
     [InlineData("Development", $"{Deployed}|Keys={KeyText}", "no-seeds")]
     [InlineData("Production", "Bind=:7946|Seeds=127.0.0.1:7946", "no-seeds no-key")]
     [InlineData("Development", "Bind=:7946|Seeds=localhost,[::1]:7946", "no-seeds no-key")]
-    [InlineData("Production", "Bind=:7946|Seeds=127.0.0.1:7946,127.0.0.1:7947", "no-key")]
+    [InlineData("Production", "Bind=:7946|Seeds=127.0.0.1:7946,127.0.0.1:7947", "no-seeds no-key")]
+    [InlineData("Production", "Seeds=localhost", "no-settings no-key")]
+    [InlineData("Production", "Seeds=127.0.0.1:7946,127.0.0.1:7947", "no-settings no-key")]
+    [InlineData("Production", "Seeds=[::1],Shop.Localhost.", "no-settings no-key")]
+    [InlineData("Production", "Bind=:7946|Seeds=localhost,web", "no-key")]
+    [InlineData("Production", "Bind=127.0.0.1:7946|Seeds=localhost:7946,localhost:7947", "no-key")]
     [InlineData("Production", "Bind=127.0.0.1:7946|Seeds=127.0.0.1:7946", "no-key")]
     [InlineData("Development", $"Bind=:0|{Seeds}", "no-key")]
     [InlineData("Development", $"Bind=[::]:0|Advertise=127.0.0.1", "no-seeds no-key")]
@@ -58,6 +63,15 @@ public sealed partial class SafeStartupTests
         await using var host = await Create(environment, settings).StartedAsync();
 
         Assert.Equal(IPAddress.Loopback, host.Cluster.LocalEndPoint.Address);
+    }
+
+    [Fact]
+    public async Task R17_14_The_error_about_seeds_on_loopback_has_the_setting_for_one_machine()
+    {
+        var refusal = await Create("Production", $"Seeds=localhost|Keys={KeyText}").RefusalAsync();
+
+        Assert.Contains("no Seeds beyond loopback (localhost:7946)", refusal);
+        Assert.Contains("keep the seeds and set Swim__Bind=127.0.0.1:7946.", refusal);
     }
 
     [Fact]

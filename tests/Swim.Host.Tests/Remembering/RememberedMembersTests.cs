@@ -36,6 +36,7 @@ public sealed class RememberedMembersTests : NodeTests
             new() { Bind = bind, MembersFile = chosen },
             null,
             false,
+            false,
             isDevelopment
         );
 

@@ -34,6 +34,7 @@ internal static class ConfiguredHost
             options,
             registeredKeys: null,
             hasRegisteredSeeds: false,
+            hasDatabaseSeeds: false,
             isDevelopment: false
         );
         return settings.Problems.IsEmpty

@@ -9,7 +9,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// </summary>
 /// <remarks>
 /// Each member registers its address in the table, renews it, and removes it when it stops. The table is
-/// created if it is missing.
+/// created if it is missing. In Development without <see cref="SwimOptions.Bind"/>, the member does not use the database.
 /// </remarks>
 public static class SwimDatabaseSeedsExtensions
 {
@@ -36,7 +36,7 @@ public static class SwimDatabaseSeedsExtensions
     /// </summary>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
     /// <param name="factory">The factory of the driver, such as <c>SqlClientFactory.Instance</c>.</param>
-    /// <param name="connectionString">The connection string. If it is null or empty, the host fails to start, unless it is an isolated test host.</param>
+    /// <param name="connectionString">The connection string. If it is null or empty, a host that would use the database fails to start.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
@@ -75,6 +75,9 @@ public static class SwimDatabaseSeedsExtensions
         var options = new DatabaseSeedOptions();
         configure?.Invoke(options);
         var own = options.Checked();
-        return builder.AddSeeds(services => new DatabaseSeedProvider(getDataSource(services), own));
+        builder.Services.AddKeyedSingleton(builder.Name, (services, _) =>
+            new DatabaseSeedProvider(getDataSource(services), own)
+        );
+        return builder;
     }
 }

@@ -14,12 +14,14 @@ internal sealed class MemberSettings : IDisposable
 
     /// <param name="options">The configuration, after the program's <c>Configure</c> callbacks.</param>
     /// <param name="registeredKeys">The provider of keys in the container, if there is one.</param>
-    /// <param name="hasRegisteredSeeds">Whether the container has a provider of seeds.</param>
+    /// <param name="hasRegisteredSeeds">Whether the container has a provider of seeds, other than a database.</param>
+    /// <param name="hasDatabaseSeeds">Whether the program has called <c>AddDatabaseSeeds</c>.</param>
     /// <param name="isDevelopment">Whether the member may be meant for one machine.</param>
     public MemberSettings(
         SwimOptions options,
         ISwimKeyProvider? registeredKeys,
         bool hasRegisteredSeeds,
+        bool hasDatabaseSeeds,
         bool isDevelopment
     )
     {
@@ -35,13 +37,15 @@ internal sealed class MemberSettings : IDisposable
         _keysFile = options.KeysFile is null ? null : Problems.Try(() => OpenKeysFile(options.KeysFile));
         Problems.Check(() => _keysFile?.GetKeys());
         var keepsBind = ReferenceEquals(node.BindEndPoint, parsed.BindEndPoint);
-        var hasDevelopmentBind = isDevelopment && keepsBind && !options.IsBindSet && !node.IsReachable;
+        HasDefaultBind = keepsBind && !options.IsBindSet;
+        var hasDevelopmentBind = isDevelopment && HasDefaultBind && !node.IsReachable;
         Node = node with
         {
             KeyProvider = HasOneSourceOfKeys(node, registeredKeys)
                 ? _keysFile ?? registeredKeys ?? node.KeyProvider
                 : null,
             HasDevelopmentBind = hasDevelopmentBind,
+            IgnoresDatabaseSeeds = hasDevelopmentBind && hasDatabaseSeeds,
             IsPortOptional = hasDevelopmentBind || (keepsBind && AddressText.LacksPort(options.Bind)),
         };
 
@@ -57,11 +61,12 @@ internal sealed class MemberSettings : IDisposable
             || (options.Seeds.SelectMany(AddressText.Entries).Any() && parsed.Seeds.Count == 0);
         HasKeys =
             node.HasKeys || options.KeysFile is not null || registeredKeys is not null || hasInvalidKeys;
-        HasSeeds =
-            node.Seeds.Count + node.SeedProviders.Count > 0
+        HasSeedProviders =
+            node.SeedProviders.Count > 0
             || options.SeedsFile is not null
             || hasRegisteredSeeds
-            || hasInvalidSeeds;
+            || (hasDatabaseSeeds && UsesDatabase);
+        HasSeeds = node.Seeds.Count > 0 || HasSeedProviders || hasInvalidSeeds;
 
         foreach (var check in OwnChecks().Concat(Node.Checks(OptionNames.OfService)))
         {
@@ -79,6 +84,18 @@ internal sealed class MemberSettings : IDisposable
 
     /// <summary>Whether seeds are set, even if they are among the problems.</summary>
     public bool HasSeeds { get; }
+
+    /// <summary>Whether a file, a database or another provider gives seeds.</summary>
+    public bool HasSeedProviders { get; }
+
+    /// <summary>Whether neither the configuration nor the program has chosen the member's address.</summary>
+    public bool HasDefaultBind { get; }
+
+    /// <summary>
+    /// R17.14: whether the member uses the seeds and the witness in a database. Developers and test hosts share a database or have none, so a member with the
+    /// default address of Development does not.
+    /// </summary>
+    public bool UsesDatabase => !Node.HasDevelopmentBind;
 
     public StartupProblems Problems { get; } = new();
 

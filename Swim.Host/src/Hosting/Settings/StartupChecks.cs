@@ -23,11 +23,11 @@ internal static class StartupChecks
         var (node, problems) = (settings.Node, settings.Problems);
         var source = SettingsSource.Of(services, member);
         var isDeployed = !isDevelopment || node.IsReachable;
-        var isOwnSeed = node.IsReachable && HasOnlyOwnLoopback(services, member, settings);
+        var onLoopback = HasOnlyLoopbackSeeds(settings);
 
         // A test host gets its seeds when it starts.
         var needsSeeds = isDeployed && services.GetService<TestIsolation>() is null;
-        var lacksSeeds = needsSeeds && (!settings.HasSeeds || isOwnSeed) && !MayLackSeeds(node);
+        var lacksSeeds = needsSeeds && (!settings.HasSeeds || onLoopback) && !MayLackSeeds(node);
         var lacksKey = isDeployed && !settings.HasKeys && !node.Acknowledges(ProductionCheck.NoKey);
 
         foreach (var stray in source.FindStrays(services, settings.Options))
@@ -42,7 +42,7 @@ internal static class StartupChecks
 
         string?[] found =
         [
-            lacksSeeds ? NoSeeds(node, source, isOwnSeed) : null,
+            lacksSeeds ? NoSeeds(node, source, onLoopback) : null,
             lacksKey ? NoKey(node, source) : null,
             .. services.GetKeyedServices<StartupCheck>(member).Select(check => check(node)),
         ];
@@ -64,25 +64,20 @@ internal static class StartupChecks
         }
     }
 
-    /// <summary>Whether each seed is the member itself on loopback. That holds in every container, so such seeds lead to no other instance.</summary>
-    private static bool HasOnlyOwnLoopback(
-        IServiceProvider services,
-        string member,
-        MemberSettings settings
-    ) =>
-        settings is { Options.SeedsFile: null, Node: { Seeds.Count: > 0, SeedProviders.Count: 0 } node }
-        && node.Seeds.All(seed => IsOwnLoopback(seed, node.BindEndPoint))
-        && !services.GetKeyedServices<ISeedProvider>(member).Any();
+    /// <summary>
+    /// Whether all seeds are on loopback, and include the member's own port. Each container would then found a cluster of its own. Such seeds are right only
+    /// for instances that the user has confined to one machine.
+    /// </summary>
+    private static bool HasOnlyLoopbackSeeds(MemberSettings settings) =>
+        settings is { HasSeedProviders: false, Node: var node }
+        && (node.IsReachable || settings.HasDefaultBind)
+        && node.Seeds.All(IsLoopback)
+        && node.Seeds.Any(seed => seed.Port == node.BindEndPoint.Port);
 
-    private static bool IsOwnLoopback(SeedAddress seed, IPEndPoint bind)
-    {
-        var isLocalhost = seed.Host.TrimEnd('.').Equals("localhost", StringComparison.OrdinalIgnoreCase);
-        var address = isLocalhost ? IPAddress.Loopback : seed.Literal?.Address;
-        return seed.Port == bind.Port
-            && address is not null
-            && IPAddress.IsLoopback(address)
-            && (SwimNodeOptions.IsAny(bind.Address) || address.Equals(bind.Address));
-    }
+    private static bool IsLoopback(SeedAddress seed) =>
+        seed.Literal is { } literal
+            ? IPAddress.IsLoopback(literal.Address)
+            : $".{seed.Host.TrimEnd('.')}".EndsWith(".localhost", StringComparison.OrdinalIgnoreCase);
 
     private static bool MayLackSeeds(SwimNodeOptions node) =>
         node.Acknowledges(ProductionCheck.NoSeeds) || node.Acknowledges(CheckOfSeeds(node));
@@ -90,17 +85,20 @@ internal static class StartupChecks
     private static ProductionCheck CheckOfSeeds(SwimNodeOptions node) =>
         node.IsReachable ? ProductionCheck.NoSeeds : ProductionCheck.NoSettings;
 
-    private static string NoSeeds(SwimNodeOptions node, SettingsSource source, bool isOwnSeed)
+    private static string NoSeeds(SwimNodeOptions node, SettingsSource source, bool onLoopback)
     {
         var port = node.BindEndPoint.Port is > 0 and var own ? own : AddressText.DefaultPort;
         var bind = node.IsReachable ? "" : $"\n    {source.VariableOf("Bind")}=:{port}";
         var id = CheckOfSeeds(node).Id;
-        var besides = isOwnSeed ? $" but itself, at {node.Seeds[0]}" : "";
+        var besides = onLoopback ? $" beyond loopback ({string.Join(", ", node.Seeds.Take(3))})" : "";
+        var oneMachine = onLoopback
+            ? $"\nIf all instances run on one machine, without containers, keep the seeds and set {source.VariableOf("Bind")}=127.0.0.1:{port}."
+            : "";
 
         return $"""
             {id}: This service has no Seeds{besides}, so each instance would be a cluster of its own, and run every job.
             Give all instances the same settings, with the names or addresses of their machines:{bind}
-                {source.VariableOf("Seeds")}=host-1:{port},host-2:{port}
+                {source.VariableOf("Seeds")}=host-1:{port},host-2:{port}{oneMachine}
             If only one instance ever runs, acknowledge the check {ProductionCheck.NoSeeds.Id} instead.
             """;
     }

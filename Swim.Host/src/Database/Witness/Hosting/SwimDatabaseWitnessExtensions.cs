@@ -11,7 +11,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <remarks>
 /// With a witness, a job moves to the survivor of two instances, and caches keep their entries after a
 /// machine is lost. Use the database from which the cached data comes. Each member keeps one connection open,
-/// and renews a row every two seconds. The table is created if it is missing.
+/// and renews a row every two seconds. The table is created if it is missing. In Development without
+/// <see cref="SwimOptions.Bind"/>, the member does not use the database.
 /// </remarks>
 public static class SwimDatabaseWitnessExtensions
 {
@@ -36,7 +37,7 @@ public static class SwimDatabaseWitnessExtensions
     /// <summary>Adds a witness in the database of an ADO.NET provider factory and a connection string.</summary>
     /// <param name="builder">The builder that <c>AddSwim</c> returned.</param>
     /// <param name="factory">The factory of the driver, such as <c>SqlClientFactory.Instance</c>.</param>
-    /// <param name="connectionString">The connection string. If it is null or empty, the host fails to start, unless it is an isolated test host.</param>
+    /// <param name="connectionString">The connection string. If it is null or empty, a host that would use the database fails to start.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">An option is out of bounds; the message names it and its bound.</exception>
@@ -96,7 +97,7 @@ public static class SwimDatabaseWitnessExtensions
 
         void Attach(IServiceProvider services, IMemberContext member)
         {
-            if (!member.IsTestHost)
+            if (!member.IsTestHost && services.GetMemberSettings(builder.Name).UsesDatabase)
             {
                 var table = services.GetRequiredKeyedService<WitnessDatabase>(builder.Name);
                 page.Keeper = MemberWitness.Attach(

@@ -26,7 +26,7 @@ internal sealed class WitnessPage : IDashboardPage
 
     public string Name => "witness";
 
-    /// <summary>The driver of this member's witness; null before the host starts, and in a test host.</summary>
+    /// <summary>The driver of this member's witness; null before the host starts, and if the member does not use the database.</summary>
     public ExtensionDriver<WitnessKeeper>? Keeper { get; set; }
 
     public JsonNode? Report()
