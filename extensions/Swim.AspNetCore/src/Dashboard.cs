@@ -71,6 +71,9 @@ internal sealed class Dashboard
         Signpost.Map(group, pattern, handle => Guarded(RouteKind.Data, handle));
 
         IEndpointConventionBuilder conventions = group;
+
+        // The readiness middleware recognizes the dashboard's endpoints by this metadata.
+        conventions.WithMetadata(this);
         conventions.Finally(Protection.DisableOutputCache);
         conventions.Finally(_checkReaders);
         return conventions;

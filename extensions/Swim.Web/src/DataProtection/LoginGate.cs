@@ -42,11 +42,12 @@ internal sealed class LoginGate(IMemberContext member, KeyRingStore store, KeyRi
         response.Headers.RetryAfter = "1";
     }
 
-    private static Task RefuseProtectedCookie(HttpResponse response)
+    /// <summary>A member that has joined while the request ran shares its keys, so its cookie is valid.</summary>
+    private Task RefuseProtectedCookie(HttpResponse response)
     {
         ReadOnlySpan<char> cookies = response.Headers.SetCookie.ToString();
 
-        if (ProtectedPayload.FindNextKey(ref cookies) is not null)
+        if (!member.View.Permit.MayServe && ProtectedPayload.FindNextKey(ref cookies) is not null)
         {
             response.Headers.Remove(HeaderNames.SetCookie);
             Refuse(response);
