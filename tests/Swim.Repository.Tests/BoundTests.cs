@@ -183,7 +183,7 @@ public sealed class BoundTests
         var settings = type.Assembly.GetType("Swim.Host.MemberSettings")!;
         var problems = settings
             .GetProperty("Problems")!
-            .GetValue(Activator.CreateInstance(settings, options, null, false, false));
+            .GetValue(Activator.CreateInstance(settings, options, null, false, false, false));
         return $"{problems}".Length > 0;
     }
 }
