@@ -12,8 +12,20 @@ internal sealed class MembershipLog(HostedMember member) : Feature
     // The entries that wait for a name. The key is the address, so there is at most one entry for each member.
     private readonly Dictionary<NodeIdentity, (SwimEvent<NodeIdentity> Event, long Until)> _waiting = [];
 
+    // Whether the latest member that went down had left.
+    private bool _hasLastLeft;
+
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
+        _hasLastLeft =
+            occurred.Kind == SwimEventKind.MemberDown ? occurred.Cause == ChangeCause.Leave : _hasLastLeft;
+
+        // Each deployment of one or two instances leaves a member alone, which is no reason for a warning.
+        if (occurred.Kind == SwimEventKind.Idle && _hasLastLeft)
+        {
+            return;
+        }
+
         if (_waiting.Count > 0 && occurred.Kind != SwimEventKind.MemberUpdated)
         {
             Release(AddressOf(occurred.Identity));

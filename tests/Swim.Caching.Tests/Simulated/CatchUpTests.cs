@@ -207,6 +207,22 @@ public sealed class CatchUpTests : CacheTest
     }
 
     [Fact]
+    public void A_newcomer_whose_join_has_taken_long_catches_up_without_a_warning()
+    {
+        Form(2);
+        DelayFirstSync();
+        var newcomer = Start();
+        Cluster.Split(newcomer.Machine);
+        Cluster.Run(15);
+
+        Cluster.Network.Heal();
+        Cluster.Run(30);
+
+        Assert.True(newcomer.Backplane.Driver.Shared.Memory.Metrics.IsTrusted);
+        Assert.Empty(newcomer.Log.Entries(3));
+    }
+
+    [Fact]
     public void A_newcomer_in_a_partition_expires_its_entries_until_that_ends()
     {
         var caches = Form(3);
@@ -215,6 +231,7 @@ public sealed class CatchUpTests : CacheTest
         var newcomer = Start();
         Read(35);
         Assert.Equal("Unconfirmed Unconfirmed Unconfirmed", ClearingsOf(newcomer));
+        Assert.Single(newcomer.Log.Entries(3));
 
         Cluster.Network.Heal();
         Read(60);

@@ -21,6 +21,44 @@ public sealed class WaitLogTests : SeededService
         Assert.Empty(first.Hints);
     }
 
+    [Theory]
+    [InlineData(1, "one name")]
+    [InlineData(2, "a table")]
+    [InlineData(3, "a table")]
+    public void A_deployment_logs_no_warning(int size, string form)
+    {
+        List<LogEntry> entries = [];
+
+        foreach (var old in Run(size, form))
+        {
+            AddListed().Start();
+            Cluster.Run(10);
+            var log = old.Process.Log;
+            old.Process.Stop();
+            Cluster.Run(2);
+            Unlist(old);
+            entries.AddRange(log.Entries());
+        }
+
+        Cluster.Run(100);
+
+        Assert.True(HasHolder);
+        entries.AddRange(Cluster.Running.SelectMany(LogOf));
+        Assert.DoesNotContain(entries, entry => entry.Level >= LogLevel.Warning);
+    }
+
+    [Fact]
+    public void A_member_whose_last_peer_falls_silent_warns_that_it_is_alone()
+    {
+        var all = Run(3, "a table");
+        all[2].Process.Stop();
+        Cluster.Run(5);
+        Lose(all[1]);
+        Cluster.Run(30);
+
+        Assert.Single(all[0].Process.Log.Entries(TestLog.Idle));
+    }
+
     [Fact]
     public void An_outage_of_the_database_names_the_database_and_no_setting()
     {

@@ -21,6 +21,9 @@ internal sealed class TrustReport(
     private bool _wasLate;
     private bool _wasTrusted;
 
+    // When the cache first knew another member, by the time of its trust.
+    private long? _metAt;
+
     private string Topic => effects.Topic.Name;
 
     public CacheReport Read(bool isStopped)
@@ -44,8 +47,11 @@ internal sealed class TrustReport(
         _wasLate = isLate;
         var isNews = staysLate && (!_hasWarned || absences.AwaitingRemoval.Except(_named).Any());
 
-        // A member logs by itself why it does not join.
-        if (isNews && !snapshot.HasLeft && (_wasTrusted || snapshot.Members.Count > 0))
+        // A member logs by itself why it does not join. After the join, its first confirmation may take as long as any other.
+        _metAt ??= snapshot.Members.Count > 0 ? memory.Trust.Now : null;
+        var hasHadTime = _wasTrusted || memory.Trust.Now - _metAt >= options.MaxStaleTime.Ticks;
+
+        if (isNews && !snapshot.HasLeft && hasHadTime)
         {
             _hasWarned = true;
             _named = absences.AwaitingRemoval;
