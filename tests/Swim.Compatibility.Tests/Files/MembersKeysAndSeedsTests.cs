@@ -40,7 +40,7 @@ public sealed class MembersKeysAndSeedsTests
     public void The_default_members_file_keeps_its_name_and_tells_of_the_last_run(string version)
     {
         using var keys = new FileKeyProvider(ReleasedFiles.PathOf(version, "keys"));
-        using var settings = new MemberSettings(new() { Bind = "0.0.0.0:17946" }, null, false, false);
+        using var settings = new MemberSettings(new() { Bind = "0.0.0.0:17946" }, null, false, false, false);
         var name = Path.Combine(settings.Node.MembersPath!.Split(Path.DirectorySeparatorChar)[^2..]);
         var path = Path.Combine(ReleasedFiles.PathOf(version, "state"), name);
 
