@@ -131,6 +131,9 @@ internal static partial class Log
     [LoggerMessage(21, LogLevel.Warning, "Seed {Seed} cannot be resolved: {Reason}")]
     public static partial void SeedUnresolved(ILogger logger, SeedAddress seed, string reason);
 
+    [LoggerMessage(111, LogLevel.Information, "Seed {Seed} cannot be resolved yet: {Reason}")]
+    public static partial void SeedMissingYet(ILogger logger, SeedAddress seed, string reason);
+
     [LoggerMessage(22, LogLevel.Debug, "No seed is a member yet; they are asked again after {Delay}")]
     public static partial void JoinRetry(ILogger logger, TimeSpan delay);
 

@@ -46,6 +46,8 @@ internal sealed class TestLog : ILoggerFactory, ILogger
     public const int KeysChanged = 73;
     public const int KeysUnreadable = 74;
     public const int KeyProviderFailed = 75;
+    public const int AwaitsRenewals = 110;
+    public const int SeedMissingYet = 111;
 
     private readonly ConcurrentQueue<LogEntry> _entries = [];
 

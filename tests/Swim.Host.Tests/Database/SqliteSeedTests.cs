@@ -188,7 +188,7 @@ public sealed class SqliteSeedTests : DatabaseSeedCases
 
         await host.Cluster.WaitWhileJoiningAsync(Deadline.Token).Within("it begins a cluster");
 
-        await log.UntilAsync(110, 1, "the wait is logged");
+        await log.UntilAsync(TestLog.AwaitsRenewals, 1, "the wait is logged");
         Assert.Empty(log.Entries(TestLog.SeedsUnavailable).Concat(log.Entries(TestLog.Hint)));
     }
 

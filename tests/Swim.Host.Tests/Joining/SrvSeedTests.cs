@@ -51,8 +51,8 @@ public sealed class SrvSeedTests : IDisposable
     {
         await using var cluster = new TestCluster();
         var node = cluster.Start(Options);
-        var entries = await cluster.Log.UntilAsync(TestLog.SeedUnresolved, 1, "there are no records");
-        Assert.Equal($"Seed {Service} cannot be resolved: it has no SRV records", entries[0].Message);
+        var entries = await cluster.Log.UntilAsync(TestLog.SeedMissingYet, 1, "there are no records");
+        Assert.Equal($"Seed {Service} cannot be resolved yet: it has no SRV records", entries[0].Message);
 
         var late = cluster.Start();
         _names.Hosts["late.example.org"] = IPAddress.Loopback;
@@ -94,7 +94,11 @@ public sealed class SrvSeedTests : IDisposable
         var node = cluster.Start(Options);
         await node.WaitWhileJoiningAsync(Deadline.Token).Within("it joins");
         await node.SeesAsync(running);
-        var entries = await cluster.Log.UntilAsync(TestLog.SeedUnresolved, 2, "both targets are logged");
-        Assert.Equal("Seed gone.example.org:7946 cannot be resolved: it has no address", entries[1].Message);
+        await cluster.Log.UntilAsync(TestLog.SeedUnresolved, 1, "the target that fails is logged");
+        var entries = await cluster.Log.UntilAsync(TestLog.SeedMissingYet, 1, "the missing target is logged");
+        Assert.Equal(
+            "Seed gone.example.org:7946 cannot be resolved yet: it has no address",
+            entries[0].Message
+        );
     }
 }

@@ -315,9 +315,17 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
             var before = EndPointsOf(seed).ToList();
             HistoryOf(seed).Note(found, member.Clock.Now);
 
-            foreach (var (name, _, reason) in found.Unresolved)
+            foreach (var (name, isMissing, reason) in found.Unresolved)
             {
-                Log.SeedUnresolved(member.Repeats, name, reason);
+                // A platform creates the names of new instances only while those start.
+                if (isMissing && member.Clock.Now < Permit.NormalWait.Ticks)
+                {
+                    Log.SeedMissingYet(member.Repeats, name, reason);
+                }
+                else
+                {
+                    Log.SeedUnresolved(member.Repeats, name, reason);
+                }
             }
 
             OnAnswer(EndPointsOf(seed).Except(before).Any());

@@ -74,13 +74,22 @@ public sealed class JoiningTests
     }
 
     [Fact]
+    public void A_name_server_that_fails_is_a_warning_at_once()
+    {
+        _cluster.IsNameServerDown = true;
+        var one = _cluster.Start(_named);
+        _cluster.Run(1);
+        Assert.Equal(1, one.Logged(TestLog.SeedUnresolved));
+    }
+
+    [Fact]
     public void A_name_that_does_not_resolve_is_tried_each_round_logged_once_and_named()
     {
         var one = _cluster.Start(_named);
         _cluster.Run(59);
-        Assert.Equal(1, one.Logged(TestLog.SeedUnresolved));
+        Assert.Equal((1, 0), (one.Logged(TestLog.SeedMissingYet), one.Logged(TestLog.SeedUnresolved)));
         Assert.Contains("cannot be resolved: all:7946. Correct Seeds", one.Hint(SwimHintKind.NoAnswer)!.Text);
-        _cluster.Run(6);
+        _cluster.Run(20);
         Assert.Equal(1, one.Logged(TestLog.SeedUnresolved));
         _cluster.Names["all"] = [_cluster.Start().EndPoint];
         _cluster.Within(4.1, () => _cluster.IsWhole);

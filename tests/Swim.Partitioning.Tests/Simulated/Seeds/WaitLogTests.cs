@@ -22,6 +22,26 @@ public sealed class WaitLogTests : SeededService
     }
 
     [Theory]
+    [InlineData("one name")]
+    [InlineData("a name for each")]
+    public void Pods_whose_names_appear_while_they_start_log_no_warning(string form)
+    {
+        var all = Plan(3, form);
+        List();
+
+        foreach (var (index, pod) in all.Index())
+        {
+            Cluster.After(index, () => pod.Start());
+            Cluster.After(index + 3, () => List(all[..(index + 1)]));
+        }
+
+        Cluster.Run(200);
+
+        Assert.True(HasHolder);
+        Assert.DoesNotContain(all.SelectMany(LogOf), entry => entry.Level >= LogLevel.Warning);
+    }
+
+    [Theory]
     [InlineData(1, "one name")]
     [InlineData(2, "a table")]
     [InlineData(3, "a table")]
