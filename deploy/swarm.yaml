@@ -58,7 +58,7 @@ networks:
 # Swarm cannot change a config or a secret, so raise the number in its name whenever its file changes.
 configs:
   nginx.conf:
-    name: shop-nginx-2
+    name: shop-nginx-3
     file: nginx.conf
 
 secrets:
