@@ -4,6 +4,8 @@ apiVersion: v1
 kind: Service
 metadata:
   name: peers
+  annotations:
+    config.linkerd.io/opaque-ports: "7946"
 spec:
   clusterIP: None
   # With two families, the first of services need not be the first of pods.
@@ -35,6 +37,9 @@ spec:
     metadata:
       labels:
         app: peer-list
+      # Linkerd otherwise waits for the first bytes of a connection, so the closed port of a crashed pod looks open.
+      annotations:
+        config.linkerd.io/opaque-ports: "7946"
     spec:
       # It covers the host's ShutdownTimeout, and five times LeaveTimeout.
       terminationGracePeriodSeconds: 40

@@ -34,7 +34,7 @@ services:
       # The dashboard stays closed unless your environment has this variable.
       SWIM_CONTROL_TOKEN:
     secrets: [swim.keys]
-    # Each node has its own volumes. That is enough for the keys of logins, but the prices need a shared volume or a database.
+    # Each node has its own volumes, and a task can start on any node. So on several nodes, give both volumes a driver that shares them.
     volumes:
       - logins:/var/lib/shop/logins
       - store:/var/lib/shop/store

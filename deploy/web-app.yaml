@@ -1,10 +1,13 @@
 # An ASP.NET Core application with Swim on three pods. docs/production.md says what the application must have.
+# The pods have no persistent disk, so the application must also keep the keys of logins in its database, as that page shows.
 
 # A seed whose name resolves to the addresses of all pods.
 apiVersion: v1
 kind: Service
 metadata:
   name: web-swim
+  annotations:
+    config.linkerd.io/opaque-ports: "7946,7947"
 spec:
   clusterIP: None
   # The pods must find each other before they are ready.
@@ -51,6 +54,10 @@ spec:
     metadata:
       labels:
         app: web
+      # Linkerd otherwise waits for the first bytes of a connection, so the closed port of a crashed pod looks open.
+      # A one-off command uses the second port.
+      annotations:
+        config.linkerd.io/opaque-ports: "7946,7947"
     spec:
       # It covers preStop, the host's ShutdownTimeout, and five times LeaveTimeout.
       terminationGracePeriodSeconds: 45
@@ -88,6 +95,10 @@ spec:
             - name: swim
               containerPort: 7946
               protocol: UDP
+          # This Secret has the connection string and the dashboard's token.
+          envFrom:
+            - secretRef:
+                name: web-settings
           env:
             - name: POD_IP
               valueFrom:

@@ -10,6 +10,6 @@ app.MapGet("/peers", (ISwimCluster cluster) =>
     cluster.Members.Select(peer => peer.Identity.EndPoint.ToString())
 );
 app.MapHealthChecks("/health");
-app.MapHealthChecks("/ready");
+app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "swim" });
 app.MapSwim("/swim");
 app.Run();

@@ -49,6 +49,9 @@ swim.AddClusterRateLimits();
 builder.Services.AddRateLimiter(limits => limits.AddPolicy<string, LoginLimit>(nameof(LoginLimit)));
 
 var app = builder.Build();
+
+// nginx asks no health check, so an instance that has not joined must refuse requests itself.
+app.UseSwimReadiness();
 app.UseStaticFiles();
 app.UseRateLimiter();
 app.MapRazorPages().RequireRateLimiting(nameof(LoginLimit));
@@ -58,7 +61,8 @@ app.MapHub<ChatHub>("/chat").RequireAuthorization();
 app.MapSwim("/swim", new() { ControlToken = app.Configuration["SWIM_CONTROL_TOKEN"] });
 
 // Kubernetes sends requests to an instance that has joined, and restarts one that does not answer at all.
-app.MapHealthChecks("/ready");
+// The first probe asks only Swim's check, because a check of the database would fail on all instances at once.
+app.MapHealthChecks("/ready", new() { Predicate = check => check.Name == "swim" });
 app.MapHealthChecks("/alive", new() { Predicate = _ => false });
 
 // Windows has no SIGTERM, so ShopCluster stops an instance by closing its standard input.

@@ -74,6 +74,56 @@ public sealed class DeploymentTests
         );
     }
 
+    /// <summary>Linkerd otherwise waits for the first bytes of a connection, so the closed port of a crashed pod looks open.</summary>
+    [Fact]
+    public void Each_pod_and_each_headless_service_marks_the_port_of_the_members_as_opaque()
+    {
+        V1ObjectMeta[] marked =
+        [
+            .. AllManifests().OfType<V1Deployment>().Select(one => one.Spec.Template.Metadata),
+            .. AllManifests().OfType<V1StatefulSet>().Select(one => one.Spec.Template.Metadata),
+            .. AllManifests()
+                .OfType<V1Service>()
+                .Where(one => one.Spec.ClusterIP == "None")
+                .Select(one => one.Metadata),
+        ];
+
+        Assert.NotEmpty(marked);
+        Assert.All(marked, metadata =>
+        {
+            Assert.NotNull(metadata.Annotations);
+            Assert.Contains("7946", metadata.Annotations["config.linkerd.io/opaque-ports"].Split(','));
+        });
+    }
+
+    [Fact]
+    public void The_web_application_reads_its_connection_string_from_a_Secret_that_the_guide_creates()
+    {
+        var container = AllManifests().OfType<V1Deployment>().Single().Spec.Template.Spec.Containers.Single();
+
+        Assert.Matches(
+            $"kubectl create secret generic {Assert.Single(container.EnvFrom).SecretRef.Name} .*ConnectionStrings__Shop=",
+            RepositoryFiles.Read("docs/production.md")
+        );
+    }
+
+    /// <summary>A check of the application's database fails on all instances at once, so the platform would send requests to none.</summary>
+    [Fact]
+    public void Each_readiness_probe_asks_only_the_check_of_Swim() =>
+        Offenders.AssertNone(
+            from file in RepositoryFiles.Files(".", ".md").Concat(RepositoryFiles.Files("samples", ".cs"))
+            from probe in Regex.Matches(RepositoryFiles.Read(file), """MapHealthChecks\("/ready".*""")
+            where !probe.Value.Contains("check.Name == \"swim\"", StringComparison.Ordinal)
+            select $"{file}: {probe}"
+        );
+
+    /// <summary>nginx asks no health check, so it also sends requests to an instance that has not joined.</summary>
+    [Theory]
+    [InlineData("docs/production.md")]
+    [InlineData("samples/Shop/Program.cs")]
+    public void A_program_behind_a_shipped_proxy_holds_requests_until_it_has_joined(string file) =>
+        Assert.Contains("app.UseSwimReadiness();", RepositoryFiles.Read(file));
+
     /// <summary>Without that, the scheduler counts the old pods of a rolling update, and usually leaves two of three new pods on one node.</summary>
     [Fact]
     public void Each_deployment_spreads_the_pods_of_one_release_over_the_nodes()

@@ -2,6 +2,9 @@
 resources:
   - ../../../../deploy/web-app.yaml
   - store.yaml
+secretGenerator:
+  - name: web-settings
+    literals: [SWIM_CONTROL_TOKEN=the-token-of-the-test]
 patches:
   - patch: |
       apiVersion: apps/v1
@@ -14,7 +17,6 @@ patches:
               - name: web
                 env:
                   - { name: Store, value: /var/lib/store }
-                  - { name: SWIM_CONTROL_TOKEN, value: the-token-of-the-test }
                   - { name: ASPNETCORE_HOSTINGSTARTUPASSEMBLIES, value: Swim.Scenarios }
                   - { name: Logging__Console__FormatterName, value: simple }
                   - { name: Logging__Console__FormatterOptions__SingleLine, value: "true" }
