@@ -30,6 +30,15 @@ internal static class SnippetCompiler
         bool isService,
         bool hasWebPackage,
         params string[] furtherSources
+    ) => CompileAs("Snippet", code, isService, hasWebPackage, furtherSources);
+
+    /// <summary>Like <see cref="Compile"/>, for a program with another assembly name.</summary>
+    public static byte[] CompileAs(
+        string name,
+        string code,
+        bool isService,
+        bool hasWebPackage,
+        params string[] furtherSources
     )
     {
         var usings = GlobalUsings(isService ? $"{ConsoleUsings} {WebUsings}" : ConsoleUsings);
@@ -39,7 +48,7 @@ internal static class SnippetCompiler
             nullableContextOptions: NullableContextOptions.Enable
         );
         var compilation = CSharpCompilation.Create(
-            "Snippet",
+            name,
             sources.Select(source => CSharpSyntaxTree.ParseText(source)),
             References,
             options
