@@ -72,6 +72,7 @@ boot() {
             group=$(mktemp -d -p "$group")
             chmod 755 "$group"
             echo 0 >"$group/cgroup.procs"
+            [ ! -e "$group/cpu.max" ] && [ ! -e "$group/cpu.cfs_quota_us" ] || ln -sfn "$group" "$disks/$1/cpu"
         done
 
         exec systemd-nspawn --quiet --boot --keep-unit --register=no --console=passive --link-journal=no --resolv-conf=off --timezone=off \
@@ -86,6 +87,30 @@ boot() {
 on() {
     # shellcheck disable=SC2029
     ssh "root@10.0.0.$1" "$2"
+}
+
+# limit_processor NUMBER QUOTA: gives a running machine that many microseconds in each 100 ms, or no limit for "max".
+# The limit is set from outside, because systemd in a container ignores CPUQuota if the host has version 1 of control groups.
+limit_processor() {
+    local group=$disks/$1/cpu
+    [ -e "$group" ] || fail 'the control groups of this machine cannot limit processor time'
+    if [ -e "$group/cpu.max" ]; then echo "$2" >"$group/cpu.max"; else echo "${2/max/-1}" >"$group/cpu.cfs_quota_us"; fi
+}
+
+was_throttled() {
+    grep -q '^nr_throttled [1-9]' "$disks/$1/cpu/cpu.stat"
+}
+
+# The rules belong to the machine's network, so they outlast a restart.
+drop_swim_ports() {
+    ip netns exec "web$1" nft 'table inet firewall {
+        chain input { type filter hook input priority 0; iif eth0 meta l4proto { tcp, udp } th dport { 7946, 7947 } drop; }
+        chain output { type filter hook output priority 0; oif eth0 meta l4proto { tcp, udp } th dport { 7946, 7947 } drop; }
+    }'
+}
+
+open_swim_ports() {
+    ip netns exec "web$1" nft delete table inet firewall
 }
 
 shut_down() {

@@ -5,14 +5,18 @@ site=http://10.0.0.9
 account=(--data-urlencode Input.Email=ann@example.org --data-urlencode 'Input.Password=Secret-123')
 
 browse() {
-    curl --fail --silent --show-error --location --max-time 10 --cookie /run/cookies --cookie-jar /run/cookies "$@"
+    curl --fail --silent --show-error --location --max-time "${patience:-10}" --cookie /run/cookies --cookie-jar /run/cookies "$@"
 }
 
-register_and_log_in() {
+register() {
     local link
     link=$(browse "$site/Account/Register" --data _handler=register "${account[@]}" --data-urlencode 'Input.ConfirmPassword=Secret-123' |
         grep -oP 'href="\K[^"]*ConfirmEmail[^"]*')
     browse "${link//&amp;/\&}" >/dev/null
+}
+
+log_in() {
+    rm -f /run/cookies
     browse "$site/Account/Login" --data _handler=login "${account[@]}" >/dev/null
     is_logged_in || fail 'the login has failed'
 }
@@ -32,6 +36,7 @@ opens_circuit() {
 }
 
 # visit_during COMMAND...: loads a page that needs the login ten times a second, and fails if one of those requests does.
+# A request may take $patience seconds, by default 10.
 visit_during() {
     touch /run/visiting
 
