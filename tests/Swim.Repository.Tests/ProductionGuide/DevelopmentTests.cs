@@ -4,9 +4,6 @@ namespace Swim.Repository.Tests.ProductionGuide;
 
 /// <summary>Teams copy the guide's program, so it must also work on a developer's machine and in tests.</summary>
 [Trait("Tier", "Long")]
-[Collection(nameof(DevelopmentTests))]
-// The tests measure a start, so nothing runs beside them.
-[CollectionDefinition(nameof(DevelopmentTests), DisableParallelization = true)]
 public sealed class DevelopmentTests
 {
     [Fact]
@@ -70,10 +67,7 @@ public sealed class DevelopmentTests
 
     private static async Task AssertWorksAloneAsync(GuideProcess instance)
     {
-        var started = await instance.TimeOfAsync("Application started");
-        var scheduled = await instance.TimeOfAsync("The job Report (is next due|begins)");
-
-        Assert.True(scheduled - started < TimeSpan.FromSeconds(1), instance.Output);
+        await instance.LineAsync("The job Report (is next due|begins)");
         Assert.Equal("0", await instance.ReadAsync("/peers"));
         Assert.Equal("Healthy", await instance.ReadAsync("/ready"));
         Assert.Equal(

@@ -1,13 +1,10 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 
 namespace Swim.Repository.Tests.ProductionGuide;
 
 /// <summary>A process of <see cref="GuideProgram"/> with an empty home folder, like a new pod or another developer's machine.</summary>
 internal sealed class GuideProcess : ChildProcess
 {
-    private const string TimeFormat = "yyyy-MM-ddTHH:mm:ss.fff";
-
     private readonly ConcurrentQueue<string> _lines = new();
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Folder _home;
@@ -28,8 +25,6 @@ internal sealed class GuideProcess : ChildProcess
                 ("ASPNETCORE_TEST_CONTENTROOT_PRODUCTIONGUIDE", home[""]),
                 ("Logging__Console__FormatterName", "simple"),
                 ("Logging__Console__FormatterOptions__SingleLine", "true"),
-                ("Logging__Console__FormatterOptions__UseUtcTimestamp", "true"),
-                ("Logging__Console__FormatterOptions__TimestampFormat", $"{TimeFormat} "),
                 .. variables,
             ]
         )
@@ -67,14 +62,6 @@ internal sealed class GuideProcess : ChildProcess
         string? Find() => _lines.FirstOrDefault(line => Regex.IsMatch(line, pattern));
         string Describe() => $"a line has '{pattern}' in:\n{Output}";
     }
-
-    /// <summary>The time at which the program wrote the first log entry that matches a pattern.</summary>
-    public async Task<DateTime> TimeOfAsync(string pattern) =>
-        DateTime.ParseExact(
-            (await LineAsync(pattern)).Split(' ')[0],
-            TimeFormat,
-            CultureInfo.InvariantCulture
-        );
 
     public async Task<HttpResponseMessage> GetAsync(string path)
     {

@@ -65,6 +65,11 @@ internal static partial class GuideProgram
             .Swap("// The command's work begins here.", "Console.WriteLine(\"The work begins.\");");
         var code =
             Block("class Report")
+                // A job that waited for other instances in Development would miss the test's deadline.
+                .Swap(
+                    "job => job.Schedule = \"5s\"",
+                    "job => { job.Schedule = \"5s\"; if (builder.Environment.IsDevelopment()) job.SettleTime = TimeSpan.FromHours(1); }"
+                )
                 .InsertBefore(
                     "builder.Services.AddSwim()",
                     $"if (builder.Configuration[\"KeysInDatabase\"] is not null) {{\n{keys[0]}}}"
