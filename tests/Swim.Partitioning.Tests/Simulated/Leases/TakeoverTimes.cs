@@ -3,7 +3,7 @@ namespace Swim.Partitioning.Tests.Simulated;
 /// <summary>The tables of takeovers in <c>docs/jobs.md</c> and <c>spec/leases.md</c>, with one row for each fault. Jobs and workers share them.</summary>
 internal static class TakeoverTimes
 {
-    // The manual's "when its run has ended", "about 4 s", "10 s" and "about 21 s", with room for the times of probes and polls.
+    // The manual's "when its run has ended", "about 2 s" or "4 s" with a witness, "10 s" and "about 21 s", with room for the times of probes and polls.
     private const double HandoverSeconds = 1.5;
     private const double CrashSeconds = 7;
     private const double SettleSeconds = 13;
