@@ -251,6 +251,28 @@ public sealed class FormerKeysTests : IDisposable
     }
 
     [Fact]
+    public async Task A_repository_that_hangs_holds_up_no_login_on_an_instance_that_has_the_keys_of_its_peers()
+    {
+        await using var old = await LoginSite.StartAsync(Both);
+        var login = await old.LogInAsync("ann");
+        var answers = new TaskCompletionSource();
+        var hanging = new ListRepository { Answers = answers.Task };
+        await using var added = await LoginSite.StartAsync(
+            new()
+            {
+                Seed = old,
+                Protection = keys =>
+                    keys.SetApplicationName("Shop")
+                        .AddKeyManagementOptions(options => options.XmlRepository = hanging),
+            }
+        );
+
+        Assert.Equal("ann", await added.UserOfAsync(login).Within("a login is read"));
+        Assert.Equal("bob", await old.UserOfAsync(await added.LogInAsync("bob").Within("a login is issued")));
+        answers.SetResult();
+    }
+
+    [Fact]
     public void The_other_repository_may_be_set_first()
     {
         var builder = new ServiceCollection().AddDataProtection();
@@ -297,8 +319,13 @@ public sealed class FormerKeysTests : IDisposable
 
         public bool Fails { get; set; }
 
+        /// <summary>A read blocks until this task has completed.</summary>
+        public Task Answers { get; init; } = Task.CompletedTask;
+
         public IReadOnlyCollection<XElement> GetAllElements() =>
-            Fails ? throw new IOException("It is down.") : [.. _texts.Select(XElement.Parse)];
+            !Answers.Wait(Deadline.Longest) || Fails
+                ? throw new IOException("It is down.")
+                : [.. _texts.Select(XElement.Parse)];
 
         public void StoreElement(XElement element, string friendlyName) => _texts.Enqueue($"{element}");
     }

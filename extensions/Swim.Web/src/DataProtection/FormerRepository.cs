@@ -56,6 +56,11 @@ internal sealed class FormerRepository(
     {
         var hasKey = Array.Exists(entries, entry => entry.Kind == EntryKind.Key);
 
+        if (hasKey)
+        {
+            ReadOnce();
+        }
+
         // The unread repository may already have a usable key, and the instances without Swim would not expect a second key.
         if (hasKey && _stored is null)
         {

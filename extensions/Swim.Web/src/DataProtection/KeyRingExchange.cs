@@ -183,6 +183,7 @@ internal sealed class KeyRingExchange(
     private void Receive(KeyRingMessage message, NodeIdentity sender, Action<List<KeyRingEntry>> then)
     {
         var added = store.Replica.Add(message.Entries.Select(KeyRingEntry.Parse).OfType<KeyRingEntry>());
+        store.HasKeysOfPeers |= added.Exists(entry => entry.Kind == EntryKind.Key);
         added.ForEach(entry => KeyRingLog.Received(logger, entry.Name, sender));
         store.WhenSaved(effects, message.Names, () => then(added));
     }

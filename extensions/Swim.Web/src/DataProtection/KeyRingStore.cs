@@ -29,6 +29,9 @@ internal sealed class KeyRingStore(KeyRingProblems problems)
     /// </summary>
     public Task Cleared { get; set; } = Task.CompletedTask;
 
+    /// <summary>Whether another instance has sent keys, and with them the revocations that it knows.</summary>
+    public bool HasKeysOfPeers { get; set; }
+
     /// <summary>Runs after each sync of the directory, and never twice at once.</summary>
     public Action? Synced { get; set; }
 

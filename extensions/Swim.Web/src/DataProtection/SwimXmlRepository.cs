@@ -8,7 +8,12 @@ internal sealed class SwimXmlRepository(KeyRingStore store, KeyRingWaits waits) 
 {
     public IReadOnlyCollection<XElement> GetAllElements()
     {
-        store.Former?.ReadOnce();
+        // The keys of the other instances are enough to answer requests, which a database that hangs must not hold up.
+        if (!store.HasKeysOfPeers)
+        {
+            store.Former?.ReadOnce();
+        }
+
         return
         [
             .. store.Replica.Entries.Where(one => one.Kind != EntryKind.Deletion).Select(FutureKeys.Show),
