@@ -56,6 +56,7 @@ public sealed class ReadinessGateTests
         Assert.All(await answers, answer => Assert.StartsWith("503 This instance is not ready", answer));
         Assert.Equal(0, shop.Orders);
         Assert.Equal("200 Healthy", await shop.GetAsync("/alive"));
+        Assert.Equal("200 Healthy", await shop.GetAsync("/shop/alive"));
         Assert.Equal("503 Unhealthy", await shop.GetAsync("/ready"));
         Assert.Equal("200 own", await shop.GetAsync("/own-probe"));
         Assert.StartsWith("200 ", await shop.GetAsync("/swim/status"));
@@ -145,6 +146,7 @@ public sealed class ReadinessGateTests
             configure(AddMember().Configure(options => options.AcknowledgedChecks.Add("open-dashboard")));
             Builder.Services.AddHealthChecks().AddSwim();
             App.UseStatusCodePagesWithReExecute("/order");
+            App.UsePathBase("/shop");
             before?.Invoke(App);
             App.Use(next =>
                 context =>
@@ -158,8 +160,10 @@ public sealed class ReadinessGateTests
             App.Map("/order", () => Interlocked.Increment(ref _orders));
             App.MapGet("/", () => "home");
             App.MapGet("/own-probe", () => "own").ShortCircuit();
-            App.MapHealthChecks("/ready");
-            App.MapGroup("").MapHealthChecks("/alive", new() { Predicate = _ => false });
+            App.MapHealthChecks("/ready").WithDisplayName("Readiness");
+            App.MapGroup("")
+                .AddEndpointFilter((context, next) => next(context))
+                .MapHealthChecks("/alive", new() { Predicate = _ => false });
             App.MapSwim();
         }
 

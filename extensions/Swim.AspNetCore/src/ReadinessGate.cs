@@ -27,8 +27,11 @@ internal sealed class ReadinessGate(RequestDelegate next, ISwimCluster cluster, 
 
     /// <summary>A platform would restart an instance whose probes fail, and the dashboard shows why an instance waits.</summary>
     private static bool IsForOperators(Endpoint? endpoint) =>
-        endpoint?.Metadata.GetMetadata<Dashboard>() is not null
-        || endpoint?.RequestDelegate?.Target is HealthCheckMiddleware;
+        endpoint?.Metadata.GetMetadata<Dashboard>() is not null || IsHealthCheck(endpoint);
+
+    // MapHealthChecks adds no metadata. An endpoint filter hides its middleware, and an application can replace its name, so either sign counts.
+    private static bool IsHealthCheck(Endpoint? endpoint) =>
+        endpoint is { RequestDelegate.Target: HealthCheckMiddleware } or { DisplayName: "Health checks" };
 
     private static async Task WaitForJoinAsync(ISwimCluster cluster)
     {

@@ -16,8 +16,8 @@ public static class SwimApplicationBuilderExtensions
     /// passing the request to the application.
     /// </summary>
     /// <remarks>
-    /// Use it behind a proxy that asks no health check, such as nginx. Call it before your other middleware, but after <c>UseRouting</c> if you
-    /// call that. The endpoints of <c>MapHealthChecks</c> and <c>MapSwim</c> always pass. An instance that knows why it cannot join, as with a wrong
+    /// Use it behind a proxy that asks no health check, such as nginx. Call it before your other middleware, but after <c>UsePathBase</c> and
+    /// <c>UseRouting</c> if you call them. The endpoints of <c>MapHealthChecks</c> and <c>MapSwim</c> always pass. An instance that knows why it cannot join, as with a wrong
     /// key, answers 503 at once. Once the instance has joined, all requests pass, also during a partition or a shutdown.
     /// </remarks>
     /// <param name="app">The application.</param>
