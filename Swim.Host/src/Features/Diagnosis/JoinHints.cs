@@ -21,6 +21,9 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
     private int _rounds;
     private int _refusedAt = -PatientRounds;
 
+    // Since when the member has had seeds to ask, and no answer.
+    private long? _askingSince;
+
     // The last answer of a seed that advertises another address, and how often the seeds had been asked by then.
     private (Finding.SeedAnswered Content, int Round)? _answer;
 
@@ -49,6 +52,7 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
     {
         _seeds = round.Seeds;
         _rounds++;
+        _askingSince = round.HasSeeds ? _askingSince ?? member.Clock.Now : null;
 
         if (
             _rounds - _refusedAt >= PatientRounds
@@ -59,7 +63,11 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
             var lacksOnlyProvider = round is { Seeds: [], Unresolved: [] };
             var mayBeNormal =
                 lacksOnlyProvider
-                || (expectsOthers && kind == SwimHintKind.NoAnswer && reach.OfAddress is null);
+                || (
+                    (expectsOthers || MayAwaitStarts)
+                    && kind == SwimHintKind.NoAnswer
+                    && reach.OfAddress is null
+                );
             Explain(kind, text, mayBeNormal);
         }
         else if (!round.HasSeeds)
@@ -168,6 +176,7 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
         _answer = null;
         board.Set(SwimHintKind.NoSeeds, "", null);
         _seeds = [];
+        _askingSince = null;
         _seenFrom = default;
         _firstRefuser = null;
         _hasSeveralRefusers = false;
@@ -177,14 +186,15 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
     }
 
     /// <summary>
-    /// A member that has joined had the right keys and name. They count as wrong only if it has lost all others and several refuse them, as after
+    /// A member that has joined or founded a cluster had the right keys and name. They count as wrong only if it has lost all others and several refuse them, as after
     /// a change of keys that it has missed.
     /// </summary>
     private bool IsFaultOf(NodeIdentity refuser)
     {
         _firstRefuser ??= refuser;
         _hasSeveralRefusers |= !refuser.HasSameAddress(_firstRefuser.Value);
-        return member.Life.Now.HasEndedSearch && (member.Snapshot.Members.Count > 0 || !_hasSeveralRefusers);
+        return (member.Life.Now.HasEndedSearch || IsFounder)
+            && (member.Snapshot.Members.Count > 0 || !_hasSeveralRefusers);
     }
 
     /// <summary>A refusal is an answer, so no firewall is to blame.</summary>
@@ -252,6 +262,19 @@ internal sealed class JoinHints(HostedMember member, HintBoard board, SeedReach 
 
         static (SwimHintKind, string) NoAnswer(string text) => (SwimHintKind.NoAnswer, text);
     }
+
+    /// <summary>
+    /// Whether the silent seeds may only be starting. An instance is listed before it answers, and the row of a crashed instance soon expires. So a founder, and
+    /// a member with a table of seeds, wait before they warn.
+    /// </summary>
+    private bool MayAwaitStarts =>
+        member.Clock.Now - _askingSince < Permit.NormalWait.Ticks
+        && (IsFounder || member.Seeds.Lookups.HasTable);
+
+    /// <summary>Whether this member has founded its cluster, and no other member has joined yet.</summary>
+    private bool IsFounder =>
+        member.Life.Now is { Admission: Admission.Admitted, HasEndedSearch: false }
+        && member.Seeds.HasSources;
 
     private Finding.SeedAnswered? RecentAnswer =>
         _rounds - _answer?.Round < PatientRounds ? _answer?.Content : null;

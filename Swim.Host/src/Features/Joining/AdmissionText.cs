@@ -66,7 +66,7 @@ internal sealed record AdmissionText(string Text, bool NeedsOperator)
         {
             { IsStrict: true } => "With StrictGuarantees, most seeds must run.",
             { AloneAfter: not null } => "If no other instance runs, turn LeasesWaitForSeeds off.",
-            _ when member.Options.SeedProviders.Any(provider => provider is ISeedTable) => null,
+            _ when member.Seeds.Lookups.HasTable => null,
             _ =>
                 $"If no other instance runs, set Seeds to this member's advertised address{(member.Options.MembersPath is { } path ? $" and delete {path}" : "")}, or restart it with AloneAfter=30s.",
         };

@@ -121,6 +121,8 @@ internal sealed class SeedLookups(HostedMember member, SeedAddress[] given)
     /// <summary>The providers that have failed before they gave any seeds. A cluster may run at the seeds that they would give.</summary>
     public string[] FailedProviders => [.. _failed.Select(NameOf)];
 
+    public bool HasTable => member.Options.SeedProviders.Any(provider => provider is ISeedTable);
+
     /// <summary>Whether a table of seeds is among the <see cref="FailedProviders"/>.</summary>
     public bool HasFailedTable => _failed.Any(provider => provider is ISeedTable);
 

@@ -67,6 +67,49 @@ public sealed class WaitLogTests : SeededService
         Assert.DoesNotContain(entries, entry => entry.Level >= LogLevel.Warning);
     }
 
+    [Theory]
+    [InlineData("a table", true)]
+    [InlineData("a table", false)]
+    [InlineData("one name", true)]
+    public void A_seed_that_is_slow_to_start_is_a_warning_only_after_a_minute(string form, bool hasFounded)
+    {
+        var first = hasFounded ? Run(1, form)[0] : Plan(1, form)[0].Start();
+        Cluster.Run(hasFounded ? 100 : 0);
+        AddListed().IsUnplugged = true;
+        Cluster.Run(55);
+        Assert.NotNull(first.Hint(SwimHintKind.NoAnswer));
+        Assert.Empty(first.Process.Log.Entries(TestLog.Hint));
+
+        Cluster.Run(20);
+        Assert.StartsWith("No seed answers", Assert.Single(first.Process.Log.Entries(TestLog.Hint)).Message);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_only_instance_is_not_blamed_for_the_wrong_setting_of_a_new_one(bool isKey)
+    {
+        var first = Run(1, "a table")[0];
+        var added = AddListed();
+        added.Options = isKey
+            ? added.Options with
+            {
+                Keys = [Cluster.DrawKey()],
+            }
+            : added.Options with
+            {
+                ClusterName = "other",
+            };
+        added.Start();
+        Cluster.Run(200);
+
+        Assert.All(first.Process.Log.Entries(TestLog.Hint), entry =>
+            Assert.EndsWith("[Stranger]", entry.Message)
+        );
+        Assert.NotNull(first.Hint(SwimHintKind.Stranger));
+        Assert.NotNull(added.Hint(SwimHintKind.Refused));
+    }
+
     [Fact]
     public void A_member_whose_last_peer_falls_silent_warns_that_it_is_alone()
     {
