@@ -1,6 +1,6 @@
 namespace Swim.Host;
 
-/// <summary>A provider of seeds in which the instances register themselves. Its user sets no <c>Seeds</c>, so no text may advise that setting.</summary>
+/// <summary>A provider of seeds in which the instances register themselves. It needs no <c>Seeds</c>, so no text advises that setting in its place.</summary>
 internal interface ISeedTable : ISeedProvider
 {
     /// <summary>Names the table and its place in a sentence of the log.</summary>
