@@ -51,7 +51,7 @@ public sealed class ReadinessGateTests
         var answers = Task.WhenAll(shop.GetAsync("/"), shop.GetAsync("/no-such-page"));
         Assert.Equal(
             HttpStatusCode.ServiceUnavailable,
-            await shop.OrderAsync().WaitAsync(ReadinessGate.MaxWait * 0.9)
+            await shop.OrderAsync().WaitAsync(ReadinessGate.MaxWait * 0.9, Deadline.Token)
         );
         Assert.All(await answers, answer => Assert.StartsWith("503 This instance is not ready", answer));
         Assert.Equal(0, shop.Orders);
@@ -80,7 +80,10 @@ public sealed class ReadinessGateTests
 
         shop.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await order.WaitAsync(ReadinessGate.MaxWait * 0.9));
+        Assert.Equal(
+            HttpStatusCode.ServiceUnavailable,
+            await order.WaitAsync(ReadinessGate.MaxWait * 0.9, Deadline.Token)
+        );
         Assert.Equal(0, shop.Orders);
     }
 

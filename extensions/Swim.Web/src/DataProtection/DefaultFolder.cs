@@ -50,7 +50,7 @@ internal sealed record DefaultFolder(string? FullName)
             var known =
                 from directory in all.EnumerateDirectories($"{deployment.Prefix}-*")
                 let parts = new OwnerNote(directory.FullName, deployment).Compare()
-                let owner = deployment.OwnerOf(parts)
+                let owner = Deployment.OwnerOf(parts)
                 where owner == Owner.Same || (owner != Owner.Other && directory.EnumerateFiles("*.xml").Any())
                 where owner != Owner.None || directory.Name.StartsWith(prefix, StringComparison.Ordinal)
                 where !IsBusy(directory)

@@ -103,7 +103,7 @@ internal sealed record Deployment(
     }
 
     /// <summary>Says whose a directory is. Two changes among the folder, the name and the key may be a second site, or the same site with new settings.</summary>
-    public Owner OwnerOf(NewParts? parts) =>
+    public static Owner OwnerOf(NewParts? parts) =>
         parts switch
         {
             null => Owner.None,

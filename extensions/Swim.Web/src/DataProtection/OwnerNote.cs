@@ -21,7 +21,7 @@ internal sealed class OwnerNote(string directory, Deployment deployment)
     /// <summary>Returns what is new in this set-up; null if the directory has no owner.</summary>
     public NewParts? Compare() => Read() is [_, ..] note ? deployment.Compare(note) : null;
 
-    public Owner FindOwner() => deployment.OwnerOf(Compare());
+    public Owner FindOwner() => Deployment.OwnerOf(Compare());
 
     /// <summary>Adds this set-up to the owner's note. The earlier set-ups stay in the note, so that a rollback is recognized.</summary>
     public void Record() =>
