@@ -69,7 +69,11 @@ public sealed class PostgresSeedTests : DatabaseSeedCases, IClassFixture<Postgre
         await using var relay = new StreamRelay(relayed);
         var source = Connect($"Port={relayed.Port}");
         var (first, second) = (await StartAsync(source: source, log: log), await StartAsync(source: source));
-        await log.UntilAsync(TestLog.Hint, 1, "it says why it has no seeds");
+        await log.UntilAsync(TestLog.SeedsUnavailable, 1, "it logs why it has no seeds");
+        await Deadline.UntilAsync(
+            () => first.Cluster.Hints.Any(hint => hint.Text.Contains($"the table {Table} in the database")),
+            () => "a hint names the table"
+        );
         Assert.True(first.Cluster.IsJoining);
 
         relay.PassOnTo(new(IPAddress.Loopback, new NpgsqlConnectionStringBuilder(_connectionString).Port));
