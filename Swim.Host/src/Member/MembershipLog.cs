@@ -14,6 +14,7 @@ internal sealed class MembershipLog(HostedMember member) : Feature
 
     // Whether the latest member that went down had left.
     private bool _hasLastLeft;
+    private int _refutations;
 
     public override void Occurred(in SwimEvent<NodeIdentity> occurred, SwimSnapshot<NodeIdentity> snapshot)
     {
@@ -23,6 +24,17 @@ internal sealed class MembershipLog(HostedMember member) : Feature
         // Each deployment of one or two instances leaves a member alone, which is no reason for a warning.
         if (occurred.Kind == SwimEventKind.Idle && _hasLastLeft)
         {
+            return;
+        }
+
+        // A process with little processor time answers late while it compiles its code, so one suspicion during its start is normal.
+        if (
+            occurred.Kind == SwimEventKind.SelfRefuted
+            && ++_refutations == 1
+            && member.Clock.Now < Permit.NormalWait.Ticks
+        )
+        {
+            Log.SelfRefutedAtStart(member.Logger, occurred.Identity);
             return;
         }
 

@@ -254,6 +254,9 @@ internal static partial class Log
     )]
     public static partial void SelfRefuted(ILogger logger, NodeIdentity identity);
 
+    [LoggerMessage(112, LogLevel.Information, "{Identity} was suspected during its start, and refuted it")]
+    public static partial void SelfRefutedAtStart(ILogger logger, NodeIdentity identity);
+
     [LoggerMessage(28, LogLevel.Debug, "Member updated: {Record}")]
     public static partial void Updated(ILogger logger, MemberRecord<NodeIdentity> record);
 

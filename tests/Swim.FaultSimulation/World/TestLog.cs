@@ -48,6 +48,7 @@ internal sealed class TestLog : ILoggerFactory, ILogger
     public const int KeyProviderFailed = 75;
     public const int AwaitsRenewals = 110;
     public const int SeedMissingYet = 111;
+    public const int SelfRefutedAtStart = 112;
 
     private readonly ConcurrentQueue<LogEntry> _entries = [];
 

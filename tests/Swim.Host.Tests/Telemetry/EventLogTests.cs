@@ -15,7 +15,8 @@ public sealed class EventLogTests
         Tell(other, 1, MemberStatus.Alive);
         Tell(other, 2, MemberStatus.Alive);
         Tell(other, ushort.MaxValue, MemberStatus.Down);
-        Tell(one.Identity, 0, MemberStatus.Down);
+        Tell(one.Identity, 0, MemberStatus.Suspect);
+        Tell(one.Identity, 1, MemberStatus.Down);
         cluster.Run(1.1);
 
         Says(TestLog.Suspected, LogLevel.Information, $"Member suspected: {other.EndPoint} (Gossip)");
@@ -23,6 +24,11 @@ public sealed class EventLogTests
         Says(TestLog.Updated, LogLevel.Debug, $"Member updated: {other.EndPoint} Alive at 2");
         Says(TestLog.MemberLeft, LogLevel.Information, $"Member left: {other.EndPoint}");
         Says(TestLog.Forgotten, LogLevel.Debug, $"Member forgotten: {other.EndPoint}");
+        Says(
+            TestLog.SelfRefutedAtStart,
+            LogLevel.Information,
+            $"{one.EndPoint} was suspected during its start, and refuted it"
+        );
         Says(
             TestLog.SelfRefuted,
             LogLevel.Warning,
@@ -37,5 +43,17 @@ public sealed class EventLogTests
                 [(level, message)],
                 one.Process.Log.Entries(id).Select(entry => (entry.Level, entry.Message))
             );
+    }
+
+    [Fact]
+    public void A_first_suspicion_after_the_start_is_a_warning()
+    {
+        var cluster = new VirtualCluster();
+        var one = cluster.Start();
+        cluster.Run(61);
+
+        one.Hears(cluster.Add(), [new(one.Identity, 0, MemberStatus.Suspect, null)]);
+
+        Assert.Equal((1, 0), (one.Logged(TestLog.SelfRefuted), one.Logged(TestLog.SelfRefutedAtStart)));
     }
 }
